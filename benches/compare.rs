@@ -30,7 +30,7 @@ use synod::session::{OtherRun, Session};
 use synod::storage::settings::Settings;
 use synod::tui::app::lab_host;
 use synod::tui::app::{State, update, view};
-use synod::tui::theme::{Depth, Theme, ThemeName};
+use synod::tui::theme::{ColorDepth, Theme, ThemeName};
 
 const SCREEN: Rect = Rect::new(0, 0, 120, 30);
 const MAX_RATIO: f64 = 3.0;
@@ -98,7 +98,7 @@ fn print_growth(name: &str, other: Option<OtherRun>, seconds: usize) -> State {
     }
 
     let lab = state.screens.lab().unwrap();
-    assert!(lab.clock.playing && lab.run.session().twin().is_some() == is_compared, "it is still playing");
+    assert!(lab.playback.playing && lab.run.session().twin().is_some() == is_compared, "it is still playing");
     let steps =
         lab.run.session().history().len() + lab.run.session().twin().map_or(0, |twin| twin.history().len());
     let requests = lab.run.facts().clients.len();
@@ -256,7 +256,7 @@ fn script(protocol: &str, writes: usize) -> String {
 
 fn open(script: &str) -> State {
     // A comparison has no animations, so the lab alone is measured without them too.
-    let theme = Theme::new(ThemeName::Dark, Depth::True, false);
+    let theme = Theme::new(ThemeName::Dark, ColorDepth::True, false);
     let mut state = State { reduced_motion: true, ..State::new(theme, Language::En, Settings::default()) };
     lab_host::open_session(&mut state, Session::from_script(script).unwrap().0, None);
     state

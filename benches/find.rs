@@ -25,7 +25,7 @@ use synod::tui::app::lab_host;
 use synod::tui::app::{State, update, view};
 use synod::tui::home::navigation;
 use synod::tui::lab::keys;
-use synod::tui::theme::{Depth, Theme, ThemeName};
+use synod::tui::theme::{ColorDepth, Theme, ThemeName};
 
 const QUERIES: [(&str, &str); 2] = [
     ("en", "can the old leader comit a write after my servers were disconnected"),
@@ -88,14 +88,14 @@ fn median_times(opener: &str, language: &str, query: &str) -> Vec<f64> {
 /// The time of the key that opens the search, and then that of each character.
 fn type_query(is_at_home: bool, language: Language, query: &str) -> Vec<f64> {
     let mut state =
-        State::new(Theme::new(ThemeName::Dark, Depth::True, false), language, Settings::default());
+        State::new(Theme::new(ThemeName::Dark, ColorDepth::True, false), language, Settings::default());
     navigation::show_home(&mut state);
     if !is_at_home {
         lab_host::open(&mut state, catalog::protocol("raft").unwrap());
     }
     draw(&mut state);
 
-    let (opener, _) = keys::key(if is_at_home { "/" } else { "ctrl-p" });
+    let (opener, _) = keys::key_by_label(if is_at_home { "/" } else { "ctrl-p" });
     let characters = query.chars().map(|ch| KeyEvent::from(KeyCode::Char(ch)));
 
     let mut times = Vec::new();

@@ -36,7 +36,7 @@ use synod::tui::app::{State, update};
 use synod::tui::home::missions;
 use synod::tui::lab::Notice;
 use synod::tui::lesson::{self, LessonScreen};
-use synod::tui::theme::{Depth, Theme, ThemeName};
+use synod::tui::theme::{ColorDepth, Theme, ThemeName};
 
 const GOAL: Duration = Duration::from_secs(3);
 const RUNS: u64 = 5;
@@ -60,7 +60,7 @@ fn main() {
     for card in library().iter().filter(|card| card.id.contains(&only)) {
         let lesson = card.lesson();
         for (index, task) in lesson.tasks.iter().enumerate() {
-            if task.kind != TaskKind::Act || lesson.is_mission(index) {
+            if task.kind != TaskKind::Exercise || lesson.is_mission(index) {
                 continue;
             }
             for loss in (0..RUNS).filter_map(|seed| play(&lesson, index, seed)) {
@@ -79,7 +79,8 @@ fn main() {
     {
         let lesson = mission.lesson.lesson();
         for seed in 0..MISSION_RUNS {
-            let (mut state, keys) = stray_in_mission(&lesson, lesson.task(&mission.task).unwrap(), seed);
+            let (mut state, keys) =
+                stray_in_mission(&lesson, lesson.task_index(&mission.task).unwrap(), seed);
             for wait in follow_hints(&mut state) {
                 println!("{wait:>9.2?}  {}/{}:{keys}", mission.lesson.id, mission.task);
                 waits.push(wait);
@@ -113,7 +114,7 @@ fn page(state: &State) -> &LessonScreen {
 
 fn open(lesson: &Arc<Lesson>, task: usize) -> State {
     let mut state =
-        State::new(Theme::new(ThemeName::Dark, Depth::True, false), Language::En, Settings::default());
+        State::new(Theme::new(ThemeName::Dark, ColorDepth::True, false), Language::En, Settings::default());
     lesson::update::open(&mut state, lesson.clone(), Some(task)).unwrap();
     state
 }
@@ -128,7 +129,7 @@ fn play(lesson: &Arc<Lesson>, task: usize, seed: u64) -> Option<Loss> {
             keys += &format!(" {key}");
             update::key(&mut state, key.into());
         }
-        if page(&state).is_reached() {
+        if page(&state).is_task_solved() {
             return None;
         }
         if let Some(announced) = wait_for_loss(&mut state, &stopwatch) {
@@ -150,9 +151,10 @@ fn random_move(page: &LessonScreen, random: &mut Rng) -> Vec<KeyCode> {
 /// Lets the search finish. Returns the time at which the page first had a notice of a loss, if it has one.
 fn wait_for_loss(state: &mut State, stopwatch: &Stopwatch) -> Option<Duration> {
     let mut announced = None;
-    while lesson::update::wake_in(page(state)).is_some() {
+    while lesson::update::time_to_next_tick(page(state)).is_some() {
         let has_changed = update::tick(state, Duration::ZERO);
-        if has_changed && page(state).runner.items().iter().any(|item| item.role == TextRole::Conclusion) {
+        if has_changed && page(state).runner.page_items().iter().any(|item| item.role == TextRole::Conclusion)
+        {
             announced.get_or_insert_with(|| stopwatch.used());
         }
     }
@@ -172,7 +174,7 @@ fn stray_in_mission(lesson: &Arc<Lesson>, task: usize, seed: u64) -> (State, Str
             pressed.push(KeyCode::Enter);
         }
         for key in pressed {
-            if !page(&state).is_reached() {
+            if !page(&state).is_task_solved() {
                 keys += &format!(" {key}");
                 update::key(&mut state, key.into());
             }
@@ -185,19 +187,19 @@ fn stray_in_mission(lesson: &Arc<Lesson>, task: usize, seed: u64) -> (State, Str
 fn follow_hints(state: &mut State) -> Vec<Duration> {
     let mut waits = Vec::new();
     for _ in 0..MAX_HINTS {
-        if page(state).is_reached() {
+        if page(state).is_task_solved() {
             break;
         }
 
         let stopwatch = Stopwatch::start();
         update::key(state, KeyCode::Char('H').into());
-        if update::wake_in(state).is_some() {
-            while update::wake_in(state).is_some() {
+        if update::time_to_next_tick(state).is_some() {
+            while update::time_to_next_tick(state).is_some() {
                 update::tick(state, Duration::ZERO);
             }
             waits.push(stopwatch.used());
         }
-        if matches!(state.screens.lab().unwrap().notice, Some(Notice::Offer(_))) {
+        if matches!(state.screens.lab().unwrap().notice, Some(Notice::HintOffer(_))) {
             update::key(state, KeyCode::Enter.into());
         }
     }

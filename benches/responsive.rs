@@ -33,7 +33,7 @@ use synod::tui::app::lab_host;
 use synod::tui::app::screens::Screen;
 use synod::tui::app::{State, address, bindings, update, view};
 use synod::tui::home::navigation;
-use synod::tui::theme::{Depth, Theme, ThemeName};
+use synod::tui::theme::{ColorDepth, Theme, ThemeName};
 use synod::tui::{lab, lesson, practice};
 
 const SCREEN: Rect = Rect::new(0, 0, 80, 24);
@@ -166,7 +166,7 @@ fn practice(player: &mut Player) {
         player.restart(protocol);
         player.time("open", |state| address::open(state, &format!("practice={protocol}")));
 
-        for _ in 0..synod::teaching::practice::CASES {
+        for _ in 0..synod::teaching::practice::QUESTIONS_PER_ROUND {
             while player.state.screens.practice().unwrap().is_finding_case() {
                 std::thread::sleep(TICK);
                 player.tick();
@@ -174,7 +174,7 @@ fn practice(player: &mut Player) {
             player.press("1  ");
         }
     }
-    player.time("open the night shift", practice::update::open_night);
+    player.time("open the night shift", practice::update::open_night_shift);
     player.time("open the saboteur", practice::update::open_sabotage);
 }
 
@@ -205,7 +205,7 @@ fn play_task(player: &mut Player, task: usize) {
             return player.press("t H");
         }
 
-        let keys = if runner.options().is_empty() { " " } else { "1 " };
+        let keys = if runner.answer_options().is_empty() { " " } else { "1 " };
         player.press(keys);
         update::skip_animations(&mut player.state);
     }
@@ -213,7 +213,7 @@ fn play_task(player: &mut Player, task: usize) {
 
 /// The home screen after its first frame.
 fn home() -> State {
-    let theme = Theme::new(ThemeName::Dark, Depth::True, false);
+    let theme = Theme::new(ThemeName::Dark, ColorDepth::True, false);
     let mut state = State::new(theme, Language::En, Settings::default());
     navigation::show_home(&mut state);
     view::render(&mut state, &mut Buffer::empty(SCREEN));
@@ -271,7 +271,7 @@ impl Player {
     }
 
     fn tick(&mut self) {
-        if update::wake_in(&self.state).is_some() {
+        if update::time_to_next_tick(&self.state).is_some() {
             self.time("tick", |state| {
                 update::tick(state, TICK);
             });

@@ -30,7 +30,7 @@ use synod::storage::settings::Settings;
 use synod::tui::app::lab_host;
 use synod::tui::app::update;
 use synod::tui::app::{State, view};
-use synod::tui::theme::{Depth, Theme, ThemeName};
+use synod::tui::theme::{ColorDepth, Theme, ThemeName};
 
 /// Text in the footer of every screen of both programs, which appears when the first frame is complete.
 const MARK: &str = "help";
@@ -223,7 +223,7 @@ fn busy_lab(steps: u64) -> State {
         session.read(&line, &mut |_| {}).unwrap();
     }
     let mut state =
-        State::new(Theme::new(ThemeName::Dark, Depth::True, false), Language::En, Settings::default());
+        State::new(Theme::new(ThemeName::Dark, ColorDepth::True, false), Language::En, Settings::default());
     lab_host::open_session(&mut state, session, None);
     state
 }
@@ -280,8 +280,11 @@ fn trail() {
             }
         }
 
-        let mut state =
-            State::new(Theme::new(ThemeName::Dark, Depth::True, false), Language::En, Settings::default());
+        let mut state = State::new(
+            Theme::new(ThemeName::Dark, ColorDepth::True, false),
+            Language::En,
+            Settings::default(),
+        );
         lab_host::open_session(&mut state, session, None);
         let mut buffer = Buffer::empty(Rect::new(0, 0, SIZE.0, SIZE.1));
         let mut time = |key: KeyCode| {
@@ -339,7 +342,7 @@ fn unanswered_writes() {
 /// The median time of `↓` and its frame after a script.
 fn selection_key(script: &str) -> Duration {
     let mut state =
-        State::new(Theme::new(ThemeName::Dark, Depth::True, false), Language::En, Settings::default());
+        State::new(Theme::new(ThemeName::Dark, ColorDepth::True, false), Language::En, Settings::default());
     lab_host::open_session(&mut state, Session::from_script(script).unwrap().0, None);
 
     let mut buffer = Buffer::empty(Rect::new(0, 0, SIZE.0, SIZE.1));

@@ -22,7 +22,7 @@ use synod::storage::settings::Settings;
 use synod::tui::action::{LabCommand, UiCommand};
 use synod::tui::app::lab_host;
 use synod::tui::app::{State, update, view};
-use synod::tui::theme::{Depth, Theme, ThemeName};
+use synod::tui::theme::{ColorDepth, Theme, ThemeName};
 
 const FRAMES: usize = 300;
 
@@ -64,7 +64,7 @@ fn lab(events: usize, sequence: bool) -> State {
         }
     }
     let mut state =
-        State::new(Theme::new(ThemeName::Dark, Depth::True, false), Language::En, Settings::default());
+        State::new(Theme::new(ThemeName::Dark, ColorDepth::True, false), Language::En, Settings::default());
     lab_host::open_session(&mut state, session, None);
     if sequence {
         update::perform(&mut state, UiCommand::LabCommand(LabCommand::ToggleSequence));

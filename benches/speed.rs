@@ -22,7 +22,7 @@ use synod::model::{
 use synod::search;
 use synod::session::Session;
 use synod::sim::Simulation;
-use synod::teaching::practice::{Aftermath, Consequence, Pool, rules};
+use synod::teaching::practice::{CasePool, Consequence, WrongAnswerOutcome, one_node_rules};
 
 fn main() {
     let arguments: Vec<String> = std::env::args().collect();
@@ -320,21 +320,21 @@ fn moments() {
 /// Cases for all rules, and the animations after wrong answers. The reference is the time of an event.
 fn practice() {
     let event = 1e3 / pace(&mut *with_logs(10), 50_000);
-    let mut pool = Pool::new(7, rules("").collect());
+    let mut pool = CasePool::new(7, one_node_rules("").collect());
     let (mut drawn, mut answered, mut kinds) = (Vec::new(), Vec::new(), [0; 4]);
     for _ in 0..150 {
         let start = Instant::now();
-        let case = pool.draw().unwrap();
+        let case = pool.next_case().unwrap();
         drawn.push(start.elapsed());
         for place in (0..case.answers().count()).filter(|place| *place != case.correct_index()) {
             let start = Instant::now();
-            let after = Aftermath::of(&case, place);
+            let after = WrongAnswerOutcome::of(&case, place);
             if let Some(tale) = after.consequence().example_run() {
                 let facts = tale.session.facts();
                 black_box(tale.animation(&Visibility::default_for(facts.profile, facts.nodes.len() as u8)));
             }
             answered.push(start.elapsed());
-            kinds[match (&after.here, &after.elsewhere) {
+            kinds[match (&after.in_this_case, &after.in_other_case) {
                 (Consequence::Harm(_), _) => 0,
                 (Consequence::Slower(_), _) => 1,
                 (_, Some(_)) => 2,

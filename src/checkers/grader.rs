@@ -12,7 +12,7 @@ mod extra_fields;
 pub(crate) mod levels;
 mod recording;
 pub(crate) mod runner;
-pub(crate) mod subject;
+pub(crate) mod server_under_test;
 
 #[cfg(test)]
 mod tests;

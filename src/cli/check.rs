@@ -93,7 +93,7 @@ pub fn check(paths: &[PathBuf], draft: bool, no_color: bool, catalog: &MessageCa
     printed?;
 
     if problems.iter().any(|problem| problem.is(ErrorKind::ReadFailed)) {
-        return Ok(ExitCode::from(report::INVALID_INPUT));
+        return Ok(ExitCode::from(report::EXIT_INVALID_INPUT));
     }
     Ok(if is_success { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
@@ -173,7 +173,7 @@ fn check_all(sources: &[SourceFile]) -> Vec<CheckedFile<'_>> {
         let is_valid_draft =
             report.problems.iter().all(|problem| problem.diagnostic.is(ErrorKind::MissingTranslation));
         let conclusions = match &lesson {
-            Some(lesson) if is_valid_draft => check::test_conclusions(lesson, check::VARIANTS),
+            Some(lesson) if is_valid_draft => check::test_conclusions(lesson, check::SOLUTION_VARIANTS),
             _ => Vec::new(),
         };
         CheckedFile { source, file, lesson, proof: report, conclusions }
@@ -193,7 +193,7 @@ impl CheckedFile<'_> {
     fn reference(&self) -> LessonToCheck<'_> {
         let id = match &self.lesson {
             Some(lesson) => lesson.id.get_ref(),
-            None => cross_references::id_of(self.file.text()).unwrap_or_default(),
+            None => cross_references::guess_id_of_invalid_file(self.file.text()).unwrap_or_default(),
         };
         LessonToCheck { name: &self.source.name, id, lesson: self.lesson.as_deref() }
     }
@@ -208,7 +208,7 @@ fn other_built_in_ids(sources: &[SourceFile]) -> Vec<&'static str> {
             |source: &SourceFile| Path::new(&source.name).file_name() == Path::new(name).file_name();
         let is_checked = sources.iter().any(|source| has_same_name(source) || source.bytes == bytes);
         if !is_checked && let Ok(text) = std::str::from_utf8(bytes) {
-            ids.extend(cross_references::id_of(text));
+            ids.extend(cross_references::guess_id_of_invalid_file(text));
         }
     }
     ids

@@ -2,7 +2,7 @@
 
 use super::args::DiagramArguments;
 use super::external_server::{self, HandledSignals};
-use super::outputs::Content;
+use super::outputs::OutputKind;
 use super::report::{self, CommandResult};
 use super::script::{LineReader, open_output, protocol_and_script};
 use crate::diagram::export::{Export, Format};
@@ -24,18 +24,18 @@ pub fn diagram(arguments: &DiagramArguments, ascii: bool, catalog: &MessageCatal
     if arguments.phases && format == Format::Mermaid {
         return Err(Diagnostic::from_key("sequence.no-mermaid-phases").into());
     }
-    let content = if format == Format::Mermaid { Content::Mermaid } else { Content::Picture };
+    let content = if format == Format::Mermaid { OutputKind::Mermaid } else { OutputKind::Picture };
     let output = open_output(script.as_deref(), arguments.output.as_deref(), content)?;
     if !arguments.cluster.servers.is_empty() {
         external_server::kill_on_signal(HandledSignals::None);
-        external_server::show_errors();
+        external_server::enable_stderr_forwarding();
     }
 
-    let mut lines = LineReader::open_whole(script.as_deref())?;
-    let mut session = lines.start(protocol, &arguments.cluster)?;
-    report::notices(&lines.notice, catalog);
+    let mut lines = LineReader::open_reading_pipe_to_end(script.as_deref())?;
+    let mut session = lines.start_session(protocol, &arguments.cluster)?;
+    report::print_notices(&lines.old_format_notice, catalog);
     lines.run_to_end(&mut session)?;
-    lines.mention_other_formats(catalog);
+    lines.warn_if_older_format_differs(catalog);
 
     let step_count = session.cluster().step_count();
     if steps.as_ref().is_some_and(|steps| *steps.start() > step_count) {
@@ -48,24 +48,25 @@ pub fn diagram(arguments: &DiagramArguments, ascii: bool, catalog: &MessageCatal
         if last < step_count {
             session
                 .run(ScriptCommand::Back(step_count - last), &mut |_| {})
-                .map_err(|stop| lines.fail(stop))?;
+                .map_err(|stop| lines.error_at_last_line(stop))?;
         }
-        let mut figure = figure::since(first, &session, ascii && format == Format::Text, catalog);
-        figure.logs = arguments.logs.then(|| figure::logs_since(first, &session, catalog));
+        let mut figure =
+            figure::phase_figure_since(first, &session, ascii && format == Format::Text, catalog);
+        figure.logs = arguments.logs.then(|| figure::log_figure_since(first, &session, catalog));
         if format == Format::Svg { figure.svg(catalog) } else { figure.text(catalog) }
     } else {
-        Export { format, logs: arguments.logs, steps, ascii }.write(&session, catalog)
+        Export { format, draws_logs: arguments.logs, steps, ascii }.write(&session, catalog)
     };
-    external_server::check(session.setup().program.as_ref(), catalog)?;
+    external_server::check_responds(session.setup().program.as_ref(), catalog)?;
 
-    let text = if output.is_some() { content.marked(&text) } else { text };
+    let text = if output.is_some() { content.with_checksum_comment(&text) } else { text };
 
     // JavaScript measures a string in UTF-16 units.
     let length = text.encode_utf16().count();
     if format == Format::Mermaid && length > MAX_MERMAID_LENGTH {
         let warning =
             UiText::plain("kept.long-mermaid").with("count", length).with("most", MAX_MERMAID_LENGTH);
-        report::notice(&warning, catalog);
+        report::print_notice(&warning, catalog);
     }
 
     report::write_or_print(output, &text)

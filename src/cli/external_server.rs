@@ -27,8 +27,8 @@ mod process;
 mod time_limits;
 
 pub use language::{LANGUAGES, ProgramLanguage};
-pub use lifetime::{HandledSignals, cancel, is_cancelled, kill_all, kill_on_signal, resume};
-pub use output::show_errors;
+pub use lifetime::{HandledSignals, allow_starts, cancel_all, is_cancelled, kill_all, kill_on_signal};
+pub use output::enable_stderr_forwarding;
 pub use process::debug_output;
 pub use time_limits::TimeLimits;
 
@@ -42,12 +42,12 @@ pub struct ServerCommand {
     pub text: String,
     pub limits: TimeLimits,
     /// If it is set, a slow start is announced on standard error in this language.
-    pub announces_slow_start: Option<&'static MessageCatalog>,
+    pub slow_start_notice_catalog: Option<&'static MessageCatalog>,
 }
 
 impl ServerCommand {
     pub fn new(text: &str, limits: TimeLimits) -> ServerCommand {
-        ServerCommand { text: text.trim().into(), limits, announces_slow_start: None }
+        ServerCommand { text: text.trim().into(), limits, slow_start_notice_catalog: None }
     }
 }
 
@@ -142,7 +142,7 @@ impl ServerPrograms {
         for server in self.shared.iter().chain(self.by_node.values()) {
             // A server that another thread is using is left alone.
             if let Ok(mut connection) = server.connection.try_lock() {
-                connection.finish_batch()?;
+                connection.await_prefetched()?;
             }
         }
         Ok(())
@@ -277,11 +277,14 @@ fn replay_command_for(error: &UiText, commands: &[String]) -> Option<String> {
     let request = argument_text(error, "request")?;
     let programs = ServerPrograms::new(commands, TimeLimits::new(None)).ok()?;
     let connection = locked(&programs.program_of(node)?.connection);
-    Some(replay_command(&request, connection.command()))
+    Some(command_to_resend(&request, connection.command()))
 }
 
 /// An error if the program gives no responses.
-pub fn check(program: Option<&Arc<dyn ExternalProgram>>, catalog: &MessageCatalog) -> Result<(), Failure> {
+pub fn check_responds(
+    program: Option<&Arc<dyn ExternalProgram>>,
+    catalog: &MessageCatalog,
+) -> Result<(), Failure> {
     match program.and_then(|program| program.first_error()) {
         Some(error) => Err(request_failure(error, catalog)),
         None => Ok(()),
@@ -289,7 +292,7 @@ pub fn check(program: Option<&Arc<dyn ExternalProgram>>, catalog: &MessageCatalo
 }
 
 /// A shell command that sends a program the same request again.
-pub fn replay_command(request: &str, command: &str) -> String {
+pub fn command_to_resend(request: &str, command: &str) -> String {
     // `echo` in Windows's cmd prints quotes, and the request's own quotes protect its special characters.
     let quoted = if cfg!(windows) { request.into() } else { format!("'{}'", request.replace('\'', r"'\''")) };
 

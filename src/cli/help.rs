@@ -10,7 +10,7 @@ use crate::model::{Datum, Diagnostic};
 use crate::util::text::join;
 use clap::{Arg, Command};
 use layout::{HelpItem, plain_text};
-use pages::{GROUPS, MORE, PAGES, Page};
+use pages::{GROUPS, MORE_GROUP, PAGES, Page};
 
 mod layout;
 pub mod man;
@@ -80,8 +80,8 @@ fn overview(program: &Command, catalog: &MessageCatalog) -> Vec<HelpItem> {
     }
 
     // The remaining commands and the topics are listed only by name.
-    let other_names = PAGES.iter().filter(|page| page.group == MORE).map(|page| page.name);
-    let other_commands = catalog.fill(MORE, &[("right", Datum::texts(other_names))]);
+    let other_names = PAGES.iter().filter(|page| page.group == MORE_GROUP).map(|page| page.name);
+    let other_commands = catalog.fill(MORE_GROUP, &[("right", Datum::texts(other_names))]);
     let topic_list = catalog.fill("topic.more", &[("topics", join(topics::names(), ", ").into())]);
     items.push(HelpItem::text(format!("\n{other_commands}\n\n{topic_list}")));
     items
@@ -91,7 +91,7 @@ fn overview(program: &Command, catalog: &MessageCatalog) -> Vec<HelpItem> {
 fn command_page(page: &Page, command: &Command, catalog: &MessageCatalog) -> Vec<HelpItem> {
     let mut items = introduction(page, command, catalog);
 
-    let own_arguments = command.get_arguments().filter(|argument| usage::is_own_argument(argument));
+    let own_arguments = command.get_arguments().filter(|argument| usage::is_command_specific(argument));
     let (positionals, options): (Vec<&Arg>, Vec<&Arg>) =
         own_arguments.partition(|argument| argument.is_positional());
 
@@ -139,7 +139,7 @@ fn subcommand_rows(command: &Command, catalog: &MessageCatalog) -> Vec<HelpItem>
 /// The global options that affect a command, which always include `--lang`.
 fn global_option_rows(page: &Page, command: &Command) -> Vec<HelpItem> {
     let mut rows = Vec::new();
-    for name in page.globals.iter().chain(&["lang"]) {
+    for name in page.global_options.iter().chain(&["lang"]) {
         if let Some(option) = command.get_arguments().find(|argument| argument.get_long() == Some(*name)) {
             rows.push(argument_row(option));
         }

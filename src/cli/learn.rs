@@ -46,7 +46,7 @@ impl LoadedLesson {
 
     /// The index of the task with this id. If the task has moved to another built-in lesson, `self` becomes that one.
     fn select_task(&mut self, id: &str) -> Result<usize, Diagnostic> {
-        let (lesson, task) = library::with_task(self.lesson.clone(), id);
+        let (lesson, task) = library::locate_task(self.lesson.clone(), id);
         self.lesson = lesson;
 
         let valid_ids = self.lesson.tasks.iter().map(|task| task.id.get_ref().as_str());
@@ -124,10 +124,10 @@ fn learn_as_text(
     }
 
     let (mut store, warning) = Progress::open(settings.folder());
-    report::notices(&warning, catalog);
-    report::notices(&store.find(runner.lesson()), catalog);
-    report::notices(&runner.lesson().format_notice(), catalog);
-    runner.next = course::after(runner.lesson());
+    report::print_notices(&warning, catalog);
+    report::print_notices(&store.adopt_results_of_old_title(runner.lesson()), catalog);
+    report::print_notices(&runner.lesson().unknown_format_notice(), catalog);
+    runner.next_in_course = course::next_after_lesson(runner.lesson());
 
     learn_plain::run(runner, loaded.name(), store, catalog)
 }
@@ -144,7 +144,8 @@ fn is_path(name: &str) -> bool {
 /// The built-in lesson with which the learner continues.
 fn next_lesson(settings: &Settings) -> Result<LoadedLesson, Failure> {
     let (progress, _warning) = Progress::read_from(settings.folder());
-    let card = progress.next().or(library().first()).ok_or_else(|| Diagnostic::from_key("lesson.empty"))?;
+    let card =
+        progress.next_lesson().or(library().first()).ok_or_else(|| Diagnostic::from_key("lesson.empty"))?;
     Ok(LoadedLesson { lesson: card.lesson(), file: None })
 }
 
@@ -154,10 +155,10 @@ fn find_lesson(name: &str, settings: &Settings) -> Result<LoadedLesson, Failure>
         return open_chapter(Path::new(name), settings);
     }
     if !is_path(name)
-        && let Some(ids) = groups::ids(name)
+        && let Some(ids) = groups::lesson_ids(name)
     {
         let (progress, _warning) = Progress::read_from(settings.folder());
-        return load_lesson(progress.next_among(&ids));
+        return load_lesson(progress.first_unfinished_among(&ids));
     }
     if !is_path(name)
         && let Err(error) = crate::teaching::lesson::lesson(name)

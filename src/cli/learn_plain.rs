@@ -15,7 +15,7 @@ use crate::model::lookalike::fold_to_ascii;
 use crate::model::{Event, Facts, UiText};
 use crate::session::{CommandError, describe};
 use crate::sim::script::resolve::command_of;
-use crate::teaching::lesson::markup::{Block, plain};
+use crate::teaching::lesson::markup::{Block, plain_lines};
 use crate::teaching::lesson::{Page, Runner, runner::ParagraphKind};
 use crate::teaching::progress::store::ProgressStore;
 use crate::util::text::{join, parse_number};
@@ -34,7 +34,7 @@ pub fn run(
     store: ProgressStore,
     catalog: &'static MessageCatalog,
 ) -> CommandResult {
-    runner.keys = command_for_key;
+    runner.key_of_action = command_for_key;
     if let Some(record) = store.lesson(&runner.lesson().record_name()) {
         runner.resume_missions(record);
     }
@@ -54,7 +54,7 @@ pub fn run(
     lesson.print_title();
     let result = lesson.run_to_end();
     lesson.out.flush();
-    super::report::notices(lesson.store.retry(), catalog);
+    super::report::print_notices(lesson.store.retry_save(), catalog);
 
     result?;
     lesson.out.end()
@@ -129,14 +129,14 @@ impl PlainLesson {
             let position = self.runner.position();
             if current_task != Some(position.task) {
                 current_task = Some(position.task);
-                let values = [("task", (position.task + 1).into()), ("tasks", position.tasks.into())];
+                let values = [("task", (position.task + 1).into()), ("tasks", position.task_count.into())];
                 self.out.line(format!("\n{}", self.catalog.fill("story.place", &values)));
             }
             self.print_page(position.page);
 
             let flow = match position.page {
                 Page::End => return self.end_lesson(),
-                Page::Text if !self.runner.options().is_empty() => self.ask_question()?,
+                Page::Text if !self.runner.answer_options().is_empty() => self.ask_question()?,
                 Page::Exercise if self.runner.is_mission() => self.play_mission()?,
                 Page::Exercise => self.play_turn()?,
                 Page::Text | Page::Animation(_) | Page::Answer | Page::Exam => self.wait_for_enter()?,
@@ -169,7 +169,7 @@ impl PlainLesson {
 
     fn save_progress(&mut self) {
         if let Some(warning) =
-            self.store.save_lesson(&self.runner.lesson().record_name(), self.runner.record())
+            self.store.save_lesson(&self.runner.lesson().record_name(), self.runner.progress_record())
         {
             self.print_message(&warning);
         }
@@ -179,7 +179,7 @@ impl PlainLesson {
     fn print_page(&mut self, page: Page) {
         // The text may cite the results of searches, so they are run first.
         self.runner.start_searches(WAIT_FOR_RESULT);
-        if let Some(notice) = self.runner.continuation_notice() {
+        if let Some(notice) = self.runner.notice_that_nodes_differ() {
             self.print_message(&notice);
         }
 
@@ -188,12 +188,12 @@ impl PlainLesson {
             if let Some(before) = self.runner.facts_before() {
                 self.print_changes(&before);
             }
-            self.print_indented(self.runner.measured());
+            self.print_indented(self.runner.measurement_lines());
             self.print_article();
         } else {
             self.print_article();
             self.print_new_paragraphs(page);
-            self.print_indented(plain(&self.runner.proof()));
+            self.print_indented(plain_lines(&self.runner.full_argument()));
         }
         self.print_new_notes();
 
@@ -211,13 +211,13 @@ impl PlainLesson {
             let is_new = match paragraph.kind {
                 ParagraphKind::Text => !matches!(page, Page::Animation(_)),
                 // The learner's answer first appears with the first animation of the task.
-                ParagraphKind::Answered => page == Page::Animation(0),
+                ParagraphKind::GivenAnswer => page == Page::Animation(0),
                 // An animation repeats the captions of those before it.
                 ParagraphKind::BeatExplanation { newest } => newest,
                 // The explanation of a wrong answer, the conclusion, the result of a search, and a hint.
-                ParagraphKind::Why
+                ParagraphKind::WhyWrong
                 | ParagraphKind::Conclusion
-                | ParagraphKind::Proved
+                | ParagraphKind::SearchResult
                 | ParagraphKind::Hint => true,
             };
             if is_new {
@@ -228,10 +228,10 @@ impl PlainLesson {
 
     /// Prints the part of the article for the task once, and then only its newly executed lines.
     fn print_article(&mut self) {
-        let Some(quote) = self.runner.lesson().quote(self.runner.position().task) else { return };
+        let Some(quote) = self.runner.lesson().excerpt_of_task(self.runner.position().task) else { return };
         let excerpt = quote.excerpt;
         let lines: Vec<&str> = excerpt.lines(self.catalog.language).collect();
-        let executed = self.runner.executed_lines();
+        let executed = self.runner.executed_excerpt_lines();
         let previous = self.last_quote.take();
 
         let is_new_excerpt = previous.as_ref().is_none_or(|previous| previous.name != excerpt.name);
@@ -255,17 +255,17 @@ impl PlainLesson {
     fn print_explanation(&mut self, before: &Facts) {
         let steps = self.runner.facts().step.saturating_sub(before.step);
         let Some(explanation) = self.runner.explain_moves(steps) else { return };
-        if let Some(whole) = explanation.versions(self.catalog).first() {
+        if let Some(whole) = explanation.ever_shorter_texts(self.catalog).first() {
             self.out.line(whole);
         }
     }
 
     fn print_changes(&mut self, before: &Arc<Facts>) {
-        self.print_indented(self.runner.changes(before));
+        self.print_indented(self.runner.changed_node_lines(before));
     }
 
     fn print_new_notes(&mut self) {
-        let printed = std::mem::replace(&mut self.notes, self.runner.notes());
+        let printed = std::mem::replace(&mut self.notes, self.runner.note_lines());
         let new_notes = self.notes.iter().filter(|note| !printed.contains(note)).cloned().collect();
         self.print_indented(new_notes);
     }
@@ -278,13 +278,13 @@ impl PlainLesson {
 
     /// Lists the answers to a question, and reads lines until the learner chooses one.
     fn ask_question(&mut self) -> Result<Flow, Failure> {
-        if let Some(note) = self.runner.guess_note() {
+        if let Some(note) = self.runner.unscored_guess_note() {
             self.out.line(format_args!("{note}"));
         }
 
-        let options = self.runner.options();
+        let options = self.runner.answer_options();
         for (index, option) in options.iter().enumerate() {
-            self.out.line(format_args!("{}. {}", index + 1, plain(option).join(" ")));
+            self.out.line(format_args!("{}. {}", index + 1, plain_lines(option).join(" ")));
         }
 
         loop {
@@ -301,8 +301,8 @@ impl PlainLesson {
 
     /// Lets the learner type commands until the task is solved or its solution is shown.
     fn play_turn(&mut self) -> Result<Flow, Failure> {
-        for (aim, _) in self.runner.conditions() {
-            self.out.line(format_args!("- {}", plain(&aim).join(" ")));
+        for (aim, _) in self.runner.conditions_with_status() {
+            self.out.line(format_args!("- {}", plain_lines(&aim).join(" ")));
         }
         self.print_event_count();
         self.print_message(&UiText::plain("learn.your-turn"));
@@ -313,7 +313,7 @@ impl PlainLesson {
                 "" => {}
                 "?" | "help" => self.print_possible_commands(),
                 "back" => self.go_back(Runner::undo),
-                "undo" => self.go_back(Runner::undo_key),
+                "undo" => self.go_back(Runner::undo_last_key_press),
                 "phase" => self.report_moves(Runner::deliver_phase),
                 "rewind" => self.start_over(),
                 "hint" => {
@@ -322,7 +322,7 @@ impl PlainLesson {
                         break;
                     }
                 }
-                command => self.report_moves(|runner| runner.act(command, &mut |_| {})),
+                command => self.report_moves(|runner| runner.run_command(command, &mut |_| {})),
             }
             self.save_progress();
         }
@@ -359,7 +359,7 @@ impl PlainLesson {
     /// Prints the next hint. After the last one, prints the first page of the solution.
     fn give_hint(&mut self) -> Hint {
         // This reveals the next hint. If there is none left, it turns the page to the solution, if there is one.
-        let has_revealed = self.runner.hint();
+        let has_revealed = self.runner.show_next_hint();
         if !has_revealed {
             self.print_message(&UiText::plain("learn.no-hint"));
             return Hint::KeepsTurn;
@@ -408,17 +408,20 @@ impl PlainLesson {
 
     /// Whether it is the learner's turn, and the goal is not reached yet.
     fn is_task_open(&self) -> bool {
-        self.runner.learner_run().is_some_and(|turn| turn.attempt.reached.is_none())
+        self.runner.learner_run().is_some_and(|turn| turn.attempt.solved_after_events.is_none())
     }
 
     /// Assesses the learner's moves, and says whether the task is solved, lost or still open.
     fn assess_outcome(&mut self) -> String {
         self.runner.assess_moves(WAIT_FOR_RESULT);
-        let text = if let Some(events) = self.runner.learner_run().and_then(|turn| turn.attempt.reached) {
+        let text = if let Some(events) =
+            self.runner.learner_run().and_then(|turn| turn.attempt.solved_after_events)
+        {
             UiText::plain("learn.act-done").with("count", events)
-        } else if let Some(moves) = self.runner.lost_moves() {
-            let key = if self.runner.may_play_on() { "way.notice-open-plain" } else { "way.notice-plain" };
-            UiText::plain(key).with("statement", self.runner.loss_statement()).with("count", moves)
+        } else if let Some(moves) = self.runner.moves_to_undo_loss() {
+            let key =
+                if self.runner.is_loss_unproved() { "way.notice-open-plain" } else { "way.notice-plain" };
+            UiText::plain(key).with("statement", self.runner.describe_loss()).with("count", moves)
         } else {
             UiText::plain("learn.not-yet")
         };
@@ -437,7 +440,7 @@ impl PlainLesson {
             }
         }
         let task = self.runner.position().task;
-        lines.retain(|line| self.runner.lesson().allows(task, line).is_ok());
+        lines.retain(|line| self.runner.lesson().check_allowed(task, line).is_ok());
         self.print_message(&UiText::plain("learn.possible").with("lines", join(lines, ", ")));
     }
 
@@ -457,7 +460,7 @@ impl PlainLesson {
     /// The next line of input. Returns `None` at its end, if the learner quits, or if nobody reads the output.
     fn read_input(&mut self) -> Result<Option<String>, Failure> {
         if self.input.is_interactive {
-            self.out.put("> ");
+            self.out.write_escaped("> ");
         }
         self.out.flush();
         if self.out.is_closed() {
@@ -465,7 +468,7 @@ impl PlainLesson {
         }
 
         let Some(line) = self.input.next_line()? else {
-            let task = self.runner.record().task;
+            let task = self.runner.progress_record().task;
             self.print_message(
                 &UiText::plain("learn.input-ends").with("lesson", self.name.clone()).with("task", task),
             );
@@ -476,7 +479,7 @@ impl PlainLesson {
     }
 
     fn print_blocks(&mut self, blocks: &[Block]) {
-        self.out.line(plain(blocks).join("\n"));
+        self.out.line(plain_lines(blocks).join("\n"));
     }
 
     fn print_message(&mut self, message: &UiText) {

@@ -203,7 +203,7 @@ pub fn facts(arguments: &ListArguments, catalog: &MessageCatalog) -> CommandResu
 /// Lists all lessons in order, or the search results, the best first.
 pub fn lessons(query: &str, as_json: bool, settings: &Settings, catalog: &MessageCatalog) -> CommandResult {
     let (progress, warning) = Progress::read_from(settings.folder());
-    report::notices(&warning, catalog);
+    report::print_notices(&warning, catalog);
     let statuses = progress.statuses();
 
     let is_search = !query.trim().is_empty();
@@ -213,12 +213,12 @@ pub fn lessons(query: &str, as_json: bool, settings: &Settings, catalog: &Messag
         // JSON has no sections, so it keeps the order of the library.
         library().iter().collect()
     } else {
-        course::in_order().collect()
+        course::all_lessons_in_order().collect()
     };
 
     let mut listing = Listing::default();
     // The query may name a feature that synod is known to lack.
-    if let Some(notice) = index::absent(query, catalog) {
+    if let Some(notice) = index::uncovered_topic_notice(query, catalog) {
         listing.line(notice);
     } else if cards.is_empty() {
         listing.line(catalog.get("home.none"));
@@ -246,7 +246,7 @@ pub fn lessons(query: &str, as_json: bool, settings: &Settings, catalog: &Messag
 
 /// Adds the short sequence of lessons and practice that prepares for an exam.
 fn add_exam_track(listing: &mut Listing, catalog: &MessageCatalog) {
-    let steps = tracks::short().map(|step| match step {
+    let steps = tracks::exam_track().map(|step| match step {
         TrackStep::Lesson(card) => card.id.clone(),
         TrackStep::Practice(protocol) => format!("synod practice {protocol}"),
     });
@@ -264,8 +264,8 @@ fn add_lesson(
     catalog: &MessageCatalog,
 ) {
     let id = &card.id;
-    let best = progress.lessons.get(id).and_then(|record| record.best);
-    let par = card.par();
+    let best = progress.lessons.get(id).and_then(|record| record.fewest_events);
+    let par = card.par_events();
 
     let title = card.heading(catalog.language);
     let level = catalog.get(&format!("level.{}", card.level.name())).to_string();
@@ -280,6 +280,6 @@ fn add_lesson(
     listing.items.push(json!({
         "id": id, "chapter": card.chapter, "title": card.title(catalog.language),
         "topic": card.topic(catalog.language), "level": card.level.name(), "minutes": card.minutes,
-        "progress": status.name(), "best": best, "par": par, "optional": !course::is_on_route(id),
+        "progress": status.name(), "best": best, "par": par, "optional": !course::is_in_course(id),
     }));
 }

@@ -10,7 +10,7 @@ use super::external_server;
 use super::report::{self, CommandResult, Failure, ProgressLine};
 use super::script::{self, LineReader};
 use crate::diagram::chart;
-use crate::experiments::measure::{Measurement, Plan, StoppedVariant, Values};
+use crate::experiments::measure::{Measurement, Plan, Values, VariantError};
 use crate::i18n::MessageCatalog;
 use crate::model::{ABSENT_TEXT, Diagnostic, Distribution, UiText};
 use crate::search;
@@ -38,21 +38,21 @@ const POLL_INTERVAL: Duration = Duration::from_millis(20);
 pub fn measure(arguments: &MeasureArguments, ascii: bool, catalog: &'static MessageCatalog) -> CommandResult {
     let (protocol, file) = script::protocol_and_script(&arguments.protocol_and_script)?;
     let mut reader = LineReader::open(file.as_deref())?;
-    let setup = reader.start(protocol, &arguments.cluster)?.setup().clone();
-    report::notices(&reader.notice, catalog);
+    let setup = reader.start_session(protocol, &arguments.cluster)?.setup().clone();
+    report::print_notices(&reader.old_format_notice, catalog);
 
     let mut lines = Vec::new();
     let mut line_numbers = Vec::new();
     while let Some(line) = reader.next_line()? {
         lines.push(line);
-        line_numbers.push(reader.number);
+        line_numbers.push(reader.line_number);
     }
 
     let vary: Vec<&str> = arguments.vary.iter().map(String::as_str).collect();
     let plan = Plan::new(&setup, &vary, parse_runs(&arguments.runs)?)?;
     let glyphs = if ascii { &ASCII } else { &UNICODE };
     let result = play_with_progress(&plan, &lines, &arguments.value, glyphs);
-    external_server::check(setup.program.as_ref(), catalog)?;
+    external_server::check_responds(setup.program.as_ref(), catalog)?;
     let measurement = result.map_err(|stop| report_stop(stop, &reader.name, &line_numbers, catalog))?;
 
     let status = if arguments.json {
@@ -63,29 +63,24 @@ pub fn measure(arguments: &MeasureArguments, ascii: bool, catalog: &'static Mess
         report::print(table(&plan, &measurement, &arguments.value, glyphs, catalog))?
     };
 
-    let Some(stop) = measurement.first_stop else { return Ok(status) };
-    let counts = UiText::plain("measure.unfinished").with("count", measurement.unfinished.len());
-    report::notice(&counts.with("runs", plan.total_runs()), catalog);
+    let Some(stop) = measurement.first_error else { return Ok(status) };
+    let counts = UiText::plain("measure.unfinished").with("count", measurement.unfinished_runs.len());
+    report::print_notice(&counts.with("runs", plan.total_runs()), catalog);
     Err(report_stop(stop, &reader.name, &line_numbers, catalog))
 }
 
 /// Names a run that has stopped, and returns its failure. `line_numbers` has the number in `file` of each line that was
 /// played.
-fn report_stop(
-    stop: StoppedVariant,
-    file: &str,
-    line_numbers: &[usize],
-    catalog: &MessageCatalog,
-) -> Failure {
-    let StoppedVariant { settings, stopped } = stop;
-    if let Some(seed) = stopped.seed {
+fn report_stop(stop: VariantError, file: &str, line_numbers: &[usize], catalog: &MessageCatalog) -> Failure {
+    let VariantError { settings, error } = stop;
+    if let Some(seed) = error.seed {
         let key = if settings.is_empty() { "measure.stopped" } else { "measure.stopped-variant" };
-        report::notice(&UiText::plain(key).with("seed", seed).with("settings", settings), catalog);
+        report::print_notice(&UiText::plain(key).with("seed", seed).with("settings", settings), catalog);
     }
 
-    match stopped.line.and_then(|index| line_numbers.get(index)) {
-        Some(&line) => Failure::at(file, line, stopped.cause),
-        None => Failure { location: None, error: stopped.cause, advice: String::new() },
+    match error.line.and_then(|index| line_numbers.get(index)) {
+        Some(&line) => Failure::at(file, line, error.cause),
+        None => Failure { location: None, error: error.cause, advice: String::new() },
     }
 }
 
@@ -97,14 +92,14 @@ fn first_seed(plan: &Plan) -> u64 {
 
 /// The positions of a variant's runs among all results, in the order of their seeds.
 fn runs_of(variant_index: usize, plan: &Plan) -> Range<usize> {
-    variant_index * plan.runs..(variant_index + 1) * plan.runs
+    variant_index * plan.runs_per_variant..(variant_index + 1) * plan.runs_per_variant
 }
 
 /// The distribution of each variant's finished runs.
 fn distributions(plan: &Plan, measurement: &Measurement) -> Vec<Distribution> {
     let mut distributions = plan.distributions(&measurement.values);
     for (index, distribution) in distributions.iter_mut().enumerate() {
-        distribution.runs -= measurement.unfinished.range(runs_of(index, plan)).count();
+        distribution.runs -= measurement.unfinished_runs.range(runs_of(index, plan)).count();
     }
     distributions
 }
@@ -120,7 +115,7 @@ fn play_with_progress(
     lines: &[String],
     expression: &str,
     glyphs: &Glyphs,
-) -> Result<Measurement, StoppedVariant> {
+) -> Result<Measurement, VariantError> {
     let Glyphs { full, empty, .. } = glyphs;
     let total_runs = plan.total_runs();
     let finished_runs = AtomicUsize::new(0);
@@ -146,12 +141,12 @@ fn table(
     catalog: &MessageCatalog,
 ) -> String {
     let distributions = distributions(plan, measurement);
-    let headings: &[&str] = if measurement.values.are_flags {
+    let headings: &[&str] = if measurement.values.are_booleans {
         &["measure.true-runs", "measure.share"]
     } else {
         &["measure.count", "measure.least", "measure.median", "measure.p99", "measure.most"]
     };
-    let mut header = vec![plan.varied.join(" ")];
+    let mut header = vec![plan.varied_options.join(" ")];
     header.extend(headings.iter().map(|key| catalog.get(key).to_string()));
     let mut rows: Vec<Vec<String>> = std::iter::once(header).chain(distributions.iter().map(cells)).collect();
 
@@ -162,10 +157,14 @@ fn table(
     let bar_width = usize::from(columns).saturating_sub(used).clamp(MIN_CHART_WIDTH, MAX_CHART_WIDTH);
 
     let seed = first_seed(plan);
-    let title =
-        [("runs", plan.runs.into()), ("seed", seed.into()), ("value", String::from(expression).into())];
+    let title = [
+        ("runs", plan.runs_per_variant.into()),
+        ("seed", seed.into()),
+        ("value", String::from(expression).into()),
+    ];
     // A bar is solid up to the median, and shaded from there to the 99th percentile.
-    for (row, (to_median, to_p99)) in rows[1..].iter_mut().zip(chart::bars(&distributions, bar_width)) {
+    for (row, (to_median, to_p99)) in rows[1..].iter_mut().zip(chart::bar_lengths(&distributions, bar_width))
+    {
         row.pop();
         row.push(glyphs.full.repeat(to_median) + &glyphs.empty.repeat(to_p99));
     }
@@ -188,7 +187,7 @@ fn statistics(distribution: &Distribution) -> Option<[f64; 4]> {
 fn cells(distribution: &Distribution) -> Vec<String> {
     let mut cells = vec![distribution.name.clone(), distribution.count.to_string()];
     match statistics(distribution) {
-        Some(ranks) => cells.extend(ranks.map(chart::number)),
+        Some(ranks) => cells.extend(ranks.map(chart::format_number)),
         None if distribution.is_flag => cells.push(percentage(distribution)),
         None => cells.extend([ABSENT_TEXT; 4].map(String::from)),
     }
@@ -203,13 +202,13 @@ fn percentage(distribution: &Distribution) -> String {
 
     let exact = 100.0 * distribution.count as f64 / distribution.runs as f64;
     let is_mixed = (1..distribution.runs).contains(&distribution.count);
-    format!("{}%", chart::number(if is_mixed { exact.clamp(0.01, 99.99) } else { exact }))
+    format!("{}%", chart::format_number(if is_mixed { exact.clamp(0.01, 99.99) } else { exact }))
 }
 
 /// The result of one run in JSON. A whole number has no decimal point, and a missing one is `null`.
 fn json_value(value: Option<f64>, values: &Values) -> Value {
     // A boolean is stored as `None` if it is false.
-    if values.are_flags {
+    if values.are_booleans {
         return value.is_some().into();
     }
 
@@ -219,8 +218,8 @@ fn json_value(value: Option<f64>, values: &Values) -> Value {
 }
 
 /// The result of the run at this position in JSON. It is `null` if the run did not finish.
-fn json_result(position: usize, Measurement { values, unfinished, .. }: &Measurement) -> Value {
-    if unfinished.contains(&position) { Value::Null } else { json_value(values.all[position], values) }
+fn json_result(position: usize, Measurement { values, unfinished_runs, .. }: &Measurement) -> Value {
+    if unfinished_runs.contains(&position) { Value::Null } else { json_value(values.all[position], values) }
 }
 
 /// One object, with the statistics and all values of each variant.
@@ -230,7 +229,7 @@ fn json(plan: &Plan, measurement: &Measurement, expression: &str) -> String {
         plan.variants.iter().zip(distributions(plan, measurement)).enumerate()
     {
         let settings: Map<String, Value> = plan
-            .varied
+            .varied_options
             .iter()
             .zip(&variant.values)
             .map(|(name, value)| (name.clone(), json!(value)))
@@ -244,17 +243,21 @@ fn json(plan: &Plan, measurement: &Measurement, expression: &str) -> String {
 
         variants.push(json!({
             "set": settings, "count": distribution.count, "least": least, "median": median, "p99": p99,
-            "most": most, "values": runs, "unfinished": plan.runs - distribution.runs,
+            "most": most, "values": runs, "unfinished": plan.runs_per_variant - distribution.runs,
         }));
     }
 
     let seed = first_seed(plan);
-    format!("{}\n", json!({ "value": expression, "runs": plan.runs, "seed": seed, "choices": variants }))
+    format!(
+        "{}\n",
+        json!({ "value": expression, "runs": plan.runs_per_variant, "seed": seed, "choices": variants })
+    )
 }
 
 /// One row per run.
 fn csv(plan: &Plan, measurement: &Measurement) -> String {
-    let mut text = plan.varied.iter().map(|name| format!("{name},")).collect::<String>() + "seed,value\n";
+    let mut text =
+        plan.varied_options.iter().map(|name| format!("{name},")).collect::<String>() + "seed,value\n";
     for (index, variant) in plan.variants.iter().enumerate() {
         let settings: String = variant.values.iter().map(|value| format!("{value},")).collect();
         for (seed_offset, position) in runs_of(index, plan).enumerate() {

@@ -1,5 +1,5 @@
-//! Which existing files an output option may replace. A file is the user's work unless [`Content::may_replace`] knows
-//! that it is not.
+//! Which existing files an output option may replace. A file is the user's work unless [`OutputKind::may_replace`]
+//! knows that it is not.
 
 use crate::model::Diagnostic;
 use crate::storage::files;
@@ -17,7 +17,7 @@ const KEY_MARK: &str = "<p class=\"dim\"><code>synod practice --sheet ";
 
 /// What an option writes.
 #[derive(Clone, Copy)]
-pub enum Content<'a> {
+pub enum OutputKind<'a> {
     Picture,
     /// Any HTML but an answer key.
     Page,
@@ -25,19 +25,21 @@ pub enum Content<'a> {
     Trace,
     /// A script that synod has found.
     Script,
-    Key {
+    AnswerKey {
         fingerprint: &'a str,
     },
 }
 
-impl Content<'_> {
+impl OutputKind<'_> {
     /// Ends a script or a Mermaid diagram with a comment that lets the same kind of output replace it. The comment has a
     /// checksum, so that it no longer counts once the user has edited the file.
-    pub fn marked(self, text: &str) -> String {
+    pub fn with_checksum_comment(self, text: &str) -> String {
         let comment = match self {
-            Content::Mermaid => "%%",
-            Content::Script => "#",
-            Content::Picture | Content::Page | Content::Trace | Content::Key { .. } => return text.into(),
+            OutputKind::Mermaid => "%%",
+            OutputKind::Script => "#",
+            OutputKind::Picture | OutputKind::Page | OutputKind::Trace | OutputKind::AnswerKey { .. } => {
+                return text.into();
+            }
         };
         let checksum = SipHasher24::new().hash(text.as_bytes()) as u32;
         format!("{text}{comment} synod {checksum:08x}\n")
@@ -45,7 +47,7 @@ impl Content<'_> {
 
     fn has_marked(self, text: &str) -> bool {
         let last_line = text.split_inclusive('\n').next_back().unwrap_or_default();
-        text.strip_suffix(last_line).is_some_and(|body| self.marked(body) == text)
+        text.strip_suffix(last_line).is_some_and(|body| self.with_checksum_comment(body) == text)
     }
 
     /// Whether this output may replace a file that begins with the text `old`.
@@ -57,12 +59,12 @@ impl Content<'_> {
             !is_key && PICTURE_EXTENSIONS.iter().any(|known| extension.eq_ignore_ascii_case(known));
 
         match self {
-            Content::Picture => is_picture,
-            Content::Page => is_picture || (!is_key && is_own_page(old)),
-            Content::Mermaid => is_picture || self.has_marked(old),
-            Content::Script => self.has_marked(old),
-            Content::Trace => is_own_trace(old),
-            Content::Key { fingerprint } => is_key && old.contains(&format!(" {fingerprint}</p>")),
+            OutputKind::Picture => is_picture,
+            OutputKind::Page => is_picture || (!is_key && is_own_page(old)),
+            OutputKind::Mermaid => is_picture || self.has_marked(old),
+            OutputKind::Script => self.has_marked(old),
+            OutputKind::Trace => is_own_trace(old),
+            OutputKind::AnswerKey { fingerprint } => is_key && old.contains(&format!(" {fingerprint}</p>")),
         }
     }
 }
@@ -77,7 +79,7 @@ fn is_own_trace(text: &str) -> bool {
 }
 
 /// Fails if writing a file would destroy something. A new file, an empty one and a device have nothing to lose.
-pub fn check(file: &Path, content: Content<'_>) -> Result<(), Diagnostic> {
+pub fn check_overwrite(file: &Path, content: OutputKind<'_>) -> Result<(), Diagnostic> {
     if !file.metadata().is_ok_and(|file| file.is_file() && file.len() > 0) {
         return Ok(());
     }

@@ -7,7 +7,7 @@
 
 use super::args::PageArguments;
 use super::check::lessons_in;
-use super::outputs::Content;
+use super::outputs::OutputKind;
 use super::report::{self, CommandResult};
 use super::script::open_output;
 use crate::i18n::{Language, MessageCatalog};
@@ -15,7 +15,7 @@ use crate::model::{Diagnostic, UiText};
 use crate::session::incidents;
 use crate::teaching::lesson::groups;
 use crate::teaching::lesson::library;
-use crate::tui::svg::{FONTS, SIZE as FONT_SIZE};
+use crate::tui::svg::{FONT_SIZE, FONTS};
 use crate::tui::theme::ThemeName;
 use crate::util::text::{escape_controls, escape_markup};
 use minijinja::syntax::SyntaxConfig;
@@ -47,7 +47,10 @@ pub fn page(arguments: &PageArguments, theme: Option<ThemeName>, catalog: &Messa
     let is_html =
         |extension: &OsStr| ["html", "htm"].iter().any(|known| extension.eq_ignore_ascii_case(known));
     if let Some(file) = arguments.output.as_ref().filter(|file| !file.extension().is_none_or(is_html)) {
-        report::notice(&UiText::plain("page.is-html").with("file", file.display().to_string()), catalog);
+        report::print_notice(
+            &UiText::plain("page.is-html").with("file", file.display().to_string()),
+            catalog,
+        );
     }
     Ok(status)
 }
@@ -59,8 +62,8 @@ fn write_page(
 ) -> CommandResult {
     let mut renderer = DiagramRenderer::new(theme);
     if arguments.revise {
-        let output = open_output(None, arguments.output.as_deref(), Content::Page)?;
-        return report::write_or_print(output, &revise::page(&renderer, catalog.language));
+        let output = open_output(None, arguments.output.as_deref(), OutputKind::Page)?;
+        return report::write_or_print(output, &revise::revision_page(&renderer, catalog.language));
     }
 
     let sources = expand_groups(&arguments.files)?;
@@ -68,7 +71,7 @@ fn write_page(
     // Opening the output once for each source checks that it is none of them.
     let mut output = None;
     for source in &sources {
-        output = open_output(Some(source), arguments.output.as_deref(), Content::Page)?;
+        output = open_output(Some(source), arguments.output.as_deref(), OutputKind::Page)?;
     }
 
     let with_detail = catalog.language.is_detailed();
@@ -80,7 +83,7 @@ fn write_page(
             run::sheet(source, &mut renderer, arguments.handout, catalog)?
         };
         if sources.len() > 1 {
-            sheet.number = Some(number);
+            sheet.number_in_course = Some(number);
         }
         sheets.push(sheet);
     }
@@ -94,7 +97,7 @@ fn expand_groups(names: &[String]) -> Result<Vec<String>, Diagnostic> {
         if Path::new(name).is_dir() && !is_built_in_lesson(name) {
             sources.extend(lessons_in(Path::new(name))?);
         } else if !Path::new(name).exists()
-            && let Some(ids) = groups::ids(name)
+            && let Some(ids) = groups::lesson_ids(name)
         {
             sources.extend(ids);
         } else {
@@ -116,12 +119,12 @@ fn render_file(sheets: &[Sheet], renderer: &DiagramRenderer, first: Language, is
     if sheets.len() > 1 {
         let contents = table_of_contents(sheets);
         for edition in &contents.editions {
-            articles.push((edition.language, contents.article(edition, sheets)));
+            articles.push((edition.language, contents.article_values(edition, sheets)));
         }
     }
     for sheet in sheets {
         for edition in &sheet.editions {
-            articles.push((edition.language, sheet.article(edition, &[])));
+            articles.push((edition.language, sheet.article_values(edition, &[])));
         }
     }
 
@@ -143,11 +146,11 @@ fn table_of_contents(sheets: &[Sheet]) -> Sheet {
 }
 
 fn style(renderer: &DiagramRenderer) -> String {
-    format!(":root{{--mono:{FONTS};--size:{FONT_SIZE}px}}\n{STYLE}{}", renderer.style())
+    format!(":root{{--mono:{FONTS};--size:{FONT_SIZE}px}}\n{STYLE}{}", renderer.style_sheet())
 }
 
 /// All languages of the program at the level of detail of `first`, beginning with that one.
-pub fn languages_from(first: Language) -> Vec<Language> {
+pub fn languages_starting_with(first: Language) -> Vec<Language> {
     let mut languages: Vec<Language> =
         Language::all().map(|language| language.with_detail(first.is_detailed())).collect();
     languages.sort_by_key(|language| *language != first);

@@ -11,7 +11,7 @@ use crate::catalog::DEFAULT_PROTOCOL;
 use crate::i18n::MessageCatalog;
 use crate::model::Diagnostic;
 use crate::storage::settings::Settings;
-use crate::teaching::practice::{Pool, Question, Rule, all_rules, rule, rules};
+use crate::teaching::practice::{CasePool, Question, Rule, all_rules, one_node_rule, one_node_rules};
 use crate::tui::home::navigation;
 use crate::tui::practice;
 use serde_json::{Value, json};
@@ -74,18 +74,19 @@ pub fn practice(
 
     if let Some(count) = arguments.sheet {
         let seed = arguments.seed.map_or_else(random_seed, Ok)?;
-        let exam = sheet::Exam { rules, topics: &topics, count, seed, title: arguments.title.as_deref() };
+        let exam =
+            sheet::ExamRequest { rules, topics: &topics, count, seed, title: arguments.title.as_deref() };
         return exam_files::write(&exam, arguments, catalog);
     }
     if arguments.json {
         let seed = arguments.seed.unwrap_or(DEFAULT_SEED);
-        return print_questions(Pool::new(seed, rules), arguments.count, catalog);
+        return print_questions(CasePool::new(seed, rules), arguments.count, catalog);
     }
 
     let mut state = lab::initial_state(global, settings, catalog)?;
     navigation::show_home(&mut state);
     if arguments.night {
-        practice::update::open_night(&mut state);
+        practice::update::open_night_shift(&mut state);
     } else if arguments.saboteur {
         practice::update::open_sabotage(&mut state);
     } else {
@@ -101,10 +102,10 @@ fn random_seed() -> Result<u64, Diagnostic> {
 }
 
 /// Prints each question as one line of JSON.
-fn print_questions(mut pool: Pool, count: u64, catalog: &MessageCatalog) -> CommandResult {
+fn print_questions(mut pool: CasePool, count: u64, catalog: &MessageCatalog) -> CommandResult {
     let mut out = Output::new();
     for _ in 0..count {
-        out.json(&as_json(&pool.question()?, catalog).to_string());
+        out.json(&as_json(&pool.next_question()?, catalog).to_string());
         if out.is_closed() {
             break;
         }
@@ -134,7 +135,7 @@ fn select_rules(topics: &[&str], scope: Scope) -> Result<Vec<Rule>, Diagnostic> 
 /// Whether a topic includes a rule. A topic is the name of a rule, the name of a protocol, [`COURSE`] or [`CLUSTERS`].
 fn is_in_topic(candidate: &Rule, topic: &str, scope: Scope) -> bool {
     // `rule` finds only the rules about one node.
-    let is_about_cluster = rule(candidate.name).is_none();
+    let is_about_cluster = one_node_rule(candidate.name).is_none();
     if candidate.name == topic || (topic == CLUSTERS && is_about_cluster) {
         return true;
     }
@@ -146,7 +147,7 @@ fn is_in_topic(candidate: &Rule, topic: &str, scope: Scope) -> bool {
 }
 
 fn unknown_topic(topic: &str) -> Diagnostic {
-    let mut topics: Vec<&str> = rules(ALL_PROTOCOLS).map(|rule| rule.protocol).collect();
+    let mut topics: Vec<&str> = one_node_rules(ALL_PROTOCOLS).map(|rule| rule.protocol).collect();
     topics.dedup();
     topics.extend([COURSE, CLUSTERS]);
     topics.extend(all_rules(ALL_PROTOCOLS).map(|rule| rule.name));
@@ -160,28 +161,28 @@ fn as_json(question: &Question, catalog: &MessageCatalog) -> Value {
         answers.push(json!({"says": catalog.format(&answer), "right": index == question.correct_index()}));
     }
 
-    let givens = question.givens();
+    let given_state = question.given_state();
     let mut rows = Vec::new();
-    for (name, cells) in givens.rows(catalog) {
+    for (name, cells) in given_state.rows(catalog) {
         rows.push(json!({"name": name, "cells": cells}));
     }
 
     // Only a question about one node has a case.
     let case = question.case();
-    let facts: Vec<String> = question.facts().iter().map(|fact| catalog.format(fact)).collect();
+    let facts: Vec<String> = question.extra_facts().iter().map(|fact| catalog.format(fact)).collect();
     json!({
         "protocol": question.rule().protocol,
         "rule": question.rule().name,
-        "trap": question.trap(),
-        "server": case.map(|case| case.me().name()),
+        "trap": question.trap_name(),
+        "server": case.map(|case| case.learner_node().name()),
         "from": case.and_then(|case| case.message()).map(|message| message.from().name()),
         "says": question.message_text().map(|message| catalog.format(&message)),
         "heard": facts,
         "asks": catalog.format(&question.question_text()),
         "answers": answers,
-        "why": question.why(catalog),
-        "trace": case.map(|case| case.trace()),
+        "why": question.explanation(catalog),
+        "trace": case.map(|case| case.trace_lines()),
         "intro": catalog.format(&question.intro()),
-        "table": {"headings": givens.headings(catalog), "rows": rows},
+        "table": {"headings": given_state.headings(catalog), "rows": rows},
     })
 }

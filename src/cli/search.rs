@@ -1,8 +1,8 @@
 //! `synod search`: prints the shortest run that leads to a fact, and how much was searched.
 
-use super::args::{SECONDS, SearchArguments};
+use super::args::{SearchArguments, TIME_LIMIT_OPTION};
 use super::external_server::{self, HandledSignals};
-use super::report::{self, CommandResult, Failure, INTERRUPTED, ProgressLine, UNDECIDED};
+use super::report::{self, CommandResult, EXIT_INTERRUPTED, EXIT_UNDECIDED, Failure, ProgressLine};
 use super::script;
 use crate::i18n::MessageCatalog;
 use crate::model::Diagnostic;
@@ -27,15 +27,17 @@ pub fn search(arguments: &SearchArguments, matches: &ArgMatches, catalog: &Messa
     }
     let (mut session, notice) =
         script::play_silently(arguments.protocol.as_deref(), &arguments.cluster, arguments.from.as_deref())?;
-    report::notices(&notice, catalog);
+    report::print_notices(&notice, catalog);
 
     let catalog = &catalog.with_names(session.names());
     let request = request(arguments, matches, session.cluster())?;
-    let time_limit = option_value(matches, SECONDS).map(parse_seconds).transpose()?;
+    let time_limit = option_value(matches, TIME_LIMIT_OPTION).map(parse_seconds).transpose()?;
     let mut search = Search::begin(session.cluster(), &request, search::processors())?;
     let start = Instant::now();
-    let Some(result) = run(&mut search, time_limit, catalog)? else { return Ok(ExitCode::from(INTERRUPTED)) };
-    external_server::check(session.setup().program.as_ref(), catalog)?;
+    let Some(result) = run(&mut search, time_limit, catalog)? else {
+        return Ok(ExitCode::from(EXIT_INTERRUPTED));
+    };
+    external_server::check_responds(session.setup().program.as_ref(), catalog)?;
 
     let mut summary = String::new();
     for line in result.summary(catalog, start.elapsed().as_secs_f64()) {
@@ -43,9 +45,9 @@ pub fn search(arguments: &SearchArguments, matches: &ArgMatches, catalog: &Messa
     }
 
     // Any other verdict means that no run was found.
-    let DeadEndVerdict::Alive(events) = &result.verdict else {
+    let DeadEndVerdict::CanProgress(events) = &result.verdict else {
         report::emit(summary)?;
-        return Ok(if result.is_undecided() { ExitCode::from(UNDECIDED) } else { ExitCode::FAILURE });
+        return Ok(if result.is_undecided() { ExitCode::from(EXIT_UNDECIDED) } else { ExitCode::FAILURE });
     };
     for event in events {
         let replayed = session.apply(event, &mut |_| {});
@@ -115,7 +117,7 @@ fn run(
         // If this fails, ctrl-c ends the program as usual.
         let _ = signal_hook::flag::register(SIGINT, flag.clone());
     }
-    crate::tui::terminal::process_one::hand_over(&[SIGINT]);
+    crate::tui::terminal::process_one::release_signals(&[SIGINT]);
 
     if let Some(limit) = time_limit {
         let stop = stop.clone();
@@ -129,7 +131,7 @@ fn run(
     loop {
         let progress = search.advance(STATES_PER_UPDATE)?;
         let values = [("states", progress.states.into()), ("depth", u64::from(progress.depth).into())];
-        progress_line.suggest_release(catalog);
+        progress_line.suggest_release_build(catalog);
         progress_line.update(&catalog.fill("search.progress", &values));
 
         if progress.end.is_some() || stop.load(Ordering::Relaxed) {

@@ -3,7 +3,7 @@
 use super::report::{self, CommandResult};
 
 /// The adapters, by language or library.
-pub const FILES: [(&str, &str); 7] = [
+pub const ADAPTERS: [(&str, &str); 7] = [
     ("go", include_str!("../../assets/templates/trace/trace.go")),
     ("etcd", include_str!("../../assets/templates/trace/etcd.go")),
     ("hashicorp", include_str!("../../assets/templates/trace/hashicorp.go")),
@@ -13,8 +13,10 @@ pub const FILES: [(&str, &str); 7] = [
     ("javascript", include_str!("../../assets/templates/trace/trace.js")),
 ];
 
-pub fn print(name: &str) -> CommandResult {
-    let (_, text) =
-        FILES.iter().find(|(known, _)| *known == name).expect("the argument parser accepts only these names");
+pub fn print_adapter(name: &str) -> CommandResult {
+    let (_, text) = ADAPTERS
+        .iter()
+        .find(|(known, _)| *known == name)
+        .expect("the argument parser accepts only these names");
     report::print(text)
 }

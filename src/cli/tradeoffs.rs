@@ -9,7 +9,7 @@ use crate::util::text_layout::{Alignment, table, wrap};
 pub(super) fn print(question: &Question, catalog: &MessageCatalog) -> CommandResult {
     let language = catalog.language;
     let experiment = question.experiment();
-    let records = experiment.records();
+    let records = experiment.run_both();
 
     let mut lines = vec![question.title.get(language).to_string()];
     lines.push(format!("  {}", catalog.format(&experiment.workload())));
@@ -45,7 +45,7 @@ fn figure_lines(shown: &[Figure], record: &FinishedRun, catalog: &MessageCatalog
     let figures = &record.figures;
     let mut rows: Vec<_> =
         shown.iter().map(|figure| vec![figure.label(figures, catalog), figure.value(figures)]).collect();
-    let outages = record.outages.iter().map(|(outage, span)| (outage.key(), span));
+    let outages = record.outages.iter().map(|(outage, span)| (outage.name_key(), span));
     let gaps = figures.gaps.iter().map(|gap| ("tradeoffs.mark-gap", gap));
     rows.extend(outages.chain(gaps).map(|(key, span)| vec![catalog.get(key).into(), span.describe(catalog)]));
 

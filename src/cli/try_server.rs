@@ -2,7 +2,7 @@
 
 use super::args::{Arguments, TryArguments};
 use super::external_server::{self, HandledSignals};
-use super::report::{CommandResult, Failure, INVALID_INPUT, UNDECIDED, print_error};
+use super::report::{CommandResult, EXIT_INVALID_INPUT, EXIT_UNDECIDED, Failure, print_error};
 use super::{is_dumb, lab};
 use crate::catalog::{self, DEFAULT_PROTOCOL};
 use crate::checkers::grader::levels;
@@ -45,7 +45,7 @@ pub fn run(
 
     let name = arguments.protocol.as_deref().unwrap_or_else(|| protocol_in(&arguments.command));
     let profile = catalog::protocol(name)?.profile;
-    let suite = levels::of(profile.name)
+    let suite = levels::suite_for(profile.name)
         .ok_or_else(|| Diagnostic::unknown_word("written.protocol", name, testable_protocols()))?;
     if arguments.command.trim().is_empty() {
         return Err(Diagnostic::about_word("written.no-command", "synod try").into());
@@ -56,11 +56,11 @@ pub fn run(
     if arguments.once || arguments.json || !is_terminal || is_dumb() {
         return Ok(match grader.run_tests()? {
             None => ExitCode::SUCCESS,
-            Some(TestFailure::Case { .. } | TestFailure::Cluster(_) | TestFailure::Other) => {
-                ExitCode::FAILURE
-            }
-            Some(TestFailure::NotStarted) => ExitCode::from(INVALID_INPUT),
-            Some(TestFailure::Incomplete) => ExitCode::from(UNDECIDED),
+            Some(
+                TestFailure::WrongResponse { .. } | TestFailure::FailingClusterRun(_) | TestFailure::Other,
+            ) => ExitCode::FAILURE,
+            Some(TestFailure::ServerNotStarted) => ExitCode::from(EXIT_INVALID_INPUT),
+            Some(TestFailure::Incomplete) => ExitCode::from(EXIT_UNDECIDED),
         });
     }
 
@@ -73,7 +73,7 @@ fn watch(grader: &mut Grader<'_>, global: &Arguments, settings: &Settings) {
     loop {
         let files = WatchedFiles::of(&grader.arguments.command);
         wait::clear_screen();
-        let Some(result) = files.unless_saved(|| grader.run_tests()) else { continue };
+        let Some(result) = files.run_until_file_changes(|| grader.run_tests()) else { continue };
 
         // A server that does not respond is a failure to fix like any other, so keep watching.
         let test_failure = result.unwrap_or_else(|failure| {
@@ -89,7 +89,7 @@ fn watch(grader: &mut Grader<'_>, global: &Arguments, settings: &Settings) {
 }
 
 fn testable_protocols() -> impl Iterator<Item = &'static str> {
-    catalog::names().filter(|name| levels::of(name).is_some())
+    catalog::names().filter(|name| levels::suite_for(name).is_some())
 }
 
 /// The protocol in a command, as in `python3 paxos.py`.
@@ -113,11 +113,11 @@ impl Grader<'_> {
         settings: &Settings,
     ) -> Next {
         let key_list = match test_failure {
-            None | Some(TestFailure::Incomplete | TestFailure::NotStarted | TestFailure::Other) => {
+            None | Some(TestFailure::Incomplete | TestFailure::ServerNotStarted | TestFailure::Other) => {
                 "try.keys-right"
             }
-            Some(TestFailure::Case { .. }) => "try.keys",
-            Some(TestFailure::Cluster(_)) => "try.keys-cluster",
+            Some(TestFailure::WrongResponse { .. }) => "try.keys",
+            Some(TestFailure::FailingClusterRun(_)) => "try.keys-cluster",
         };
         print_error(&format!("{}\n", paragraph(self.catalog.get(key_list))));
 
@@ -125,18 +125,20 @@ impl Grader<'_> {
             match (wait::next_action(files), test_failure) {
                 (UserAction::Retest, _) => return Next::Retest,
                 (UserAction::Quit, _) => return Next::Quit,
-                (UserAction::ShowRequest, Some(TestFailure::Case { failed, .. })) => {
-                    let command = external_server::replay_command(&failed.request, &self.arguments.command);
+                (UserAction::ShowRequest, Some(TestFailure::WrongResponse { failed, .. })) => {
+                    let command =
+                        external_server::command_to_resend(&failed.request, &self.arguments.command);
                     print_error(&format!("\n{command}\n"));
                 }
-                (UserAction::OpenLab, Some(shown @ (TestFailure::Case { .. } | TestFailure::Cluster(_)))) => {
-                    match self.open_lab(shown, files, global, settings) {
-                        Ok(()) => return Next::Retest,
-                        Err(failure) => {
-                            failure.print(self.catalog);
-                        }
+                (
+                    UserAction::OpenLab,
+                    Some(shown @ (TestFailure::WrongResponse { .. } | TestFailure::FailingClusterRun(_))),
+                ) => match self.open_lab(shown, files, global, settings) {
+                    Ok(()) => return Next::Retest,
+                    Err(failure) => {
+                        failure.print(self.catalog);
                     }
-                }
+                },
                 // The key does not apply to this result.
                 _ => {}
             }
@@ -151,12 +153,14 @@ impl Grader<'_> {
         global: &Arguments,
         settings: &Settings,
     ) -> Result<(), Failure> {
-        let Some(result) = files.unless_saved(|| self.demonstrate(test_failure)) else { return Ok(()) };
+        let Some(result) = files.run_until_file_changes(|| self.demonstrate(test_failure)) else {
+            return Ok(());
+        };
         let Some(Demonstration { session, caption }) = result? else { return Ok(()) };
 
         let settings = Settings::read(settings.folder().map(Into::into));
         let mut state = lab::initial_state(global, settings, self.catalog)?;
-        lab_host::open_session(&mut state, session, Some(Notice::Text(caption)));
+        lab_host::open_session(&mut state, session, Some(Notice::PrintedView(caption)));
 
         IN_LAB.store(true, Ordering::Relaxed);
         let status = lab::run_until(state, global, &|| files.have_changed());

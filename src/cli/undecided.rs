@@ -14,29 +14,29 @@ const BULLET: &str = "- ";
 
 /// An option with which the user confirms that a doubt does not apply.
 #[derive(Clone, Debug, Eq, Ord, PartialEq, PartialOrd)]
-pub struct Confirmation {
+pub struct ConfirmingOption {
     /// With its dashes.
     flag: &'static str,
     value: Option<String>,
 }
 
-impl Confirmation {
-    pub fn new(flag: &'static str, value: String) -> Confirmation {
-        Confirmation { flag, value: Some(value) }
+impl ConfirmingOption {
+    pub fn new(flag: &'static str, value: String) -> ConfirmingOption {
+        ConfirmingOption { flag, value: Some(value) }
     }
 
     /// An option that takes no value.
-    pub fn switch(flag: &'static str) -> Confirmation {
-        Confirmation { flag, value: None }
+    pub fn without_value(flag: &'static str) -> ConfirmingOption {
+        ConfirmingOption { flag, value: None }
     }
 
     /// `--accept NAME`, which never changes how the input is read.
-    pub fn accept(name: impl Into<String>) -> Confirmation {
-        Confirmation::new("--accept", name.into())
+    pub fn accept(name: impl Into<String>) -> ConfirmingOption {
+        ConfirmingOption::new("--accept", name.into())
     }
 
     /// The option as one argument without quotes, which is how `confirm` lists it in JSON.
-    pub fn argument(&self) -> String {
+    pub fn as_json_argument(&self) -> String {
         let Some(value) = &self.value else { return self.flag.into() };
         format!("{}={value}", self.flag)
     }
@@ -51,20 +51,21 @@ impl Confirmation {
 }
 
 /// A verdict that is withheld until the user confirms how the input was read.
-pub struct Undecided {
+pub struct UndecidedReport {
     /// The likely result, as a clause without a capital or a full stop: "the history is probably linearizable".
-    pub likely: UiText,
+    pub likely_result: UiText,
     /// One text for each kind of doubt. It quotes the input, and says what to do if the doubt applies. What follows a
     /// line break in it is meant to be copied, and is not wrapped.
     pub doubts: Vec<UiText>,
     /// The options that confirm all doubts together.
-    pub confirmations: Vec<Confirmation>,
+    pub confirmations: Vec<ConfirmingOption>,
 }
 
-impl Undecided {
-    /// The lines of the report, wrapped at `columns`. The last is the [`command`], which stays whole for copying.
+impl UndecidedReport {
+    /// The lines of the report, wrapped at `columns`. The last is the [`command_with_confirmations`], which stays whole
+    /// for copying.
     pub fn lines(&self, typed: &[String], columns: usize, catalog: &MessageCatalog) -> Vec<String> {
-        let headline = UiText::plain("undecided.headline").with("text", catalog.format(&self.likely));
+        let headline = UiText::plain("undecided.headline").with("text", catalog.format(&self.likely_result));
         let mut lines = wrap(&catalog.format(&headline), columns);
 
         lines.push(String::new());
@@ -84,20 +85,20 @@ impl Undecided {
         let reads_stdin = typed.iter().any(|word| word == "-");
         let key = if reads_stdin { "undecided.confirm-piped" } else { "undecided.confirm" };
         lines.extend(wrap(&catalog.format(&UiText::plain(key).with("count", self.doubts.len())), columns));
-        lines.push(format!("  {}", command(typed, &self.confirmations)));
+        lines.push(format!("  {}", command_with_confirmations(typed, &self.confirmations)));
         lines
     }
 }
 
 /// The command that was `typed` after the program's name, with these options added, and quoted for a shell.
-pub fn command(typed: &[String], confirmations: &[Confirmation]) -> String {
+pub fn command_with_confirmations(typed: &[String], confirmations: &[ConfirmingOption]) -> String {
     // Whatever follows `--` is a file.
     let end_of_options = typed.iter().position(|word| word == "--").unwrap_or(typed.len());
     let (before, after) = typed.split_at(end_of_options);
 
     let mut words = vec![String::from("synod")];
     words.extend(before.iter().map(|word| quoted(word)));
-    words.extend(confirmations.iter().map(Confirmation::as_typed));
+    words.extend(confirmations.iter().map(ConfirmingOption::as_typed));
     words.extend(after.iter().map(|word| quoted(word)));
     join(words, " ")
 }

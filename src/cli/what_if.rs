@@ -2,12 +2,14 @@
 
 use super::args::WhatIfArguments;
 use super::external_server::{self, HandledSignals};
-use super::outputs::Content;
-use super::report::{CommandResult, Failure, INTERRUPTED, Output, ProgressLine, UNDECIDED, replace_file};
+use super::outputs::OutputKind;
+use super::report::{
+    CommandResult, EXIT_INTERRUPTED, EXIT_UNDECIDED, Failure, Output, ProgressLine, replace_file,
+};
 use super::script;
 use crate::catalog::Setup;
 use crate::experiments::what_if::wording;
-use crate::experiments::what_if::{Budget, WhatIf, WhatIfReport, has_retries};
+use crate::experiments::what_if::{Budget, WhatIf, WhatIfReport, clients_retry};
 use crate::i18n::MessageCatalog;
 use crate::session::Session;
 use signal_hook::consts::SIGINT;
@@ -21,7 +23,7 @@ mod json;
 mod table;
 mod text;
 
-pub use table::Table;
+pub use table::PrintableRun;
 
 /// Steps between two checks for the time limit and for ctrl-c.
 const STEPS_PER_CHECK: u64 = 64;
@@ -31,12 +33,12 @@ pub fn run(arguments: &WhatIfArguments, ascii: bool, catalog: &'static MessageCa
     let interrupted = Arc::new(AtomicBool::new(false));
     // If this fails, ctrl-c ends the program as usual.
     let _ = signal_hook::flag::register(SIGINT, interrupted.clone());
-    crate::tui::terminal::process_one::hand_over(&[SIGINT]);
+    crate::tui::terminal::process_one::release_signals(&[SIGINT]);
     external_server::kill_on_signal(HandledSignals::CtrlC);
 
     let (session, _) = script::play_silently(Some(&arguments.protocol), &arguments.cluster, None)?;
     let setup = session.setup();
-    let file = script::open_output(None, arguments.output.as_deref(), Content::Script)?;
+    let file = script::open_output(None, arguments.output.as_deref(), OutputKind::Script)?;
     let mut printer = if arguments.json { None } else { Some(Printer::new(arguments, ascii, catalog)) };
 
     let mut report = search(arguments, setup, &interrupted, printer.as_mut(), catalog)?;
@@ -50,16 +52,19 @@ pub fn run(arguments: &WhatIfArguments, ascii: bool, catalog: &'static MessageCa
     let error = server_error(&report, setup, &arguments.cluster.servers, catalog);
 
     if let Some(file) = file
-        && let Some(finding) = report.finding()
+        && let Some(finding) = report.failing_run_to_show()
     {
-        replace_file(file, Content::Script.marked(&Session::of_failing_run(finding)?.script()))?;
+        replace_file(
+            file,
+            OutputKind::Script.with_checksum_comment(&Session::of_failing_run(finding)?.script()),
+        )?;
     }
 
     // After an error, JSON is printed only if it has a failure to report, or says how far the server has come.
-    let has_finding = report.finding().is_some();
+    let has_finding = report.failing_run_to_show().is_some();
     if let Some(printer) = printer {
         printer.finish(&report)?;
-    } else if error.as_ref().is_none_or(|error| error.timeout().is_some()) || has_finding {
+    } else if error.as_ref().is_none_or(|error| error.timeout_error().is_some()) || has_finding {
         let mut out = Output::new();
         out.json(&json::of(&report, setup, catalog)?.to_string());
         out.close()?;
@@ -73,8 +78,8 @@ pub fn run(arguments: &WhatIfArguments, ascii: bool, catalog: &'static MessageCa
         }
         Some(error) => Err(error),
         None if has_finding => Ok(ExitCode::FAILURE),
-        None if is_interrupted => Ok(ExitCode::from(INTERRUPTED)),
-        None if report.is_incomplete() => Ok(ExitCode::from(UNDECIDED)),
+        None if is_interrupted => Ok(ExitCode::from(EXIT_INTERRUPTED)),
+        None if report.is_incomplete() => Ok(ExitCode::from(EXIT_UNDECIDED)),
         None => Ok(ExitCode::SUCCESS),
     }
 }
@@ -92,9 +97,9 @@ fn search(
     let budget = Budget {
         seed: setup.config.seed,
         steps: arguments.steps,
-        nodes: if has_fixed_size { Some(setup.config.nodes) } else { None },
-        retries: has_retries(setup, &arguments.cluster.options),
-        checks_steps: false,
+        only_cluster_size: if has_fixed_size { Some(setup.config.nodes) } else { None },
+        forces_client_retries: clients_retry(setup, &arguments.cluster.options),
+        checks_server_steps: false,
     };
     let mut search = WhatIf::new(setup, budget)?;
     let time_limit = arguments.seconds.map_or(Duration::MAX, Duration::from_secs);
@@ -116,9 +121,9 @@ fn search(
             printer.print_final_failures(&report)?;
         }
         if progress_line.is_visible() {
-            progress_line.suggest_release(catalog);
+            progress_line.suggest_release_build(catalog);
             progress_line
-                .update(&catalog.fill("what-if.searching", &wording::count_arguments(&report.safety)));
+                .update(&catalog.fill("what-if.searching", &wording::run_and_step_counts(&report.safety)));
         }
     }
 }
@@ -131,7 +136,7 @@ fn server_error(
     catalog: &MessageCatalog,
 ) -> Option<Failure> {
     let error = report.error.clone()?;
-    match external_server::check(setup.program.as_ref(), catalog) {
+    match external_server::check_responds(setup.program.as_ref(), catalog) {
         Err(no_response) => Some(no_response),
         Ok(()) => Some(external_server::invalid_response(error, commands, catalog)),
     }

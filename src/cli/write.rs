@@ -24,11 +24,11 @@ const FIRST_STEP: &str = "Start with ";
 pub fn write(language: &str, protocol: &str, solved: bool, catalog: &MessageCatalog) -> CommandResult {
     let protocol = catalog::protocol(protocol)?.profile.name;
     let language = find_language(language)?;
-    let file = language.file(protocol);
-    let command = language.command(protocol);
+    let file = language.server_file_name(protocol);
+    let command = language.run_command(protocol);
 
     let Some(template) = embedded_text(&TEMPLATES, &file) else {
-        let supported = catalog::names().filter(|name| TEMPLATES.contains(language.file(name)));
+        let supported = catalog::names().filter(|name| TEMPLATES.contains(language.server_file_name(name)));
         return Err(Diagnostic::unknown_word("write.protocol", protocol, supported).into());
     };
     if Path::new(&file).symlink_metadata().is_ok() {
@@ -41,7 +41,7 @@ pub fn write(language: &str, protocol: &str, solved: bool, catalog: &MessageCata
                 format!("Change a rule, and see what fails: synod what-if {protocol} --server \"{command}\"");
             with_handlers(template, handlers, &first_step)
         }
-        _ => language.adapt(template, protocol),
+        _ => language.with_platform_command(template, protocol),
     };
     if let Some(common) = embedded_text(&TEMPLATES, &format!("common.{}", language.extension)) {
         text += &format!("\n{common}");

@@ -10,7 +10,7 @@
 //!
 //! [`Effects::list`]: crate::protocol::Effects::list
 
-use super::compare::{self, Case};
+use super::compare::{self, StepComparison};
 use super::spec::Breach;
 use super::{Fields, LogExtent, NO_SERIAL, RecordedState, Recording, TraceStep, missing_lines, senders};
 use crate::model::rule::SUSPECTED_VIOLATION;
@@ -75,7 +75,7 @@ impl Recording {
     pub(super) fn excuse_change_of_members(&self, number: u64, out: &mut Out) {
         if let Some(Effect::Because(reason)) = out.list.first()
             && reason.bug.is_some()
-            && self.may_be_due_to_members(number, reason)
+            && self.may_be_due_to_member_change(number, reason)
         {
             drop_reasons(out);
         }
@@ -94,7 +94,8 @@ impl Recording {
         }
 
         let past = step.past;
-        let find_missing_line = |case: &Case<'_>, breach: &Breach| missing_lines::find(case, breach, past?);
+        let find_missing_line =
+            |case: &StepComparison<'_>, breach: &Breach| missing_lines::find(case, breach, past?);
         compare::compare(self, step, state, expected, out, &find_missing_line)
     }
 
@@ -189,7 +190,7 @@ impl Recording {
     /// The fields that a missing line may have changed, and that no line has recorded since.
     fn unsure_after(&self, step: &TraceStep, before: &Raft, is_inconclusive: bool) -> Fields {
         let mut unsure = if is_inconclusive { Fields::all() } else { Fields::unsure_in(before) };
-        if step.log_extent == LogExtent::Detached && step.may_follow_missing_line {
+        if step.log_extent == LogExtent::SuffixAfterGap && step.may_follow_missing_line {
             unsure |= Fields::LOG;
         }
         (unsure & step.inherited_fields()) - self.never_recorded

@@ -2,7 +2,7 @@
 
 use super::order::NodeStep;
 use super::parse::runs::MAX_FIRST_TERM;
-use super::spec::requirements::holds_for_any_members;
+use super::spec::requirements::is_independent_of_members;
 use super::{Fields, Finding, Recording, Replay, TraceStep};
 use crate::model::{Config, Event, NodeId, NodeSet, Reason};
 use crate::protocol::raft::Role;
@@ -11,8 +11,8 @@ use std::collections::BTreeMap;
 impl Recording {
     /// The nodes whose steps a violation could hide in: all without steps if the others are no majority, or else those
     /// of them that have sent a message.
-    pub(crate) fn missing_nodes(&self) -> NodeSet {
-        let all = NodeSet::full(self.names.len() as u8);
+    pub(crate) fn unrecorded_nodes(&self) -> NodeSet {
+        let all = NodeSet::full(self.node_names.len() as u8);
         let steps_of_nodes = self.steps.iter().filter(|step| !step.may_be_from_harness());
         let present: NodeSet = steps_of_nodes.filter_map(|step| step.node).collect();
         if !present.is_majority_of(all) {
@@ -76,24 +76,24 @@ impl Recording {
     }
 
     fn has_one_member(&self) -> bool {
-        self.names.len() == 1 || self.options.iter().any(|option| option == "members=1")
+        self.node_names.len() == 1 || self.cluster_options.iter().any(|option| option == "members=1")
     }
 
     /// Whether the step with this number may break its rule only because the members have changed.
-    pub(crate) fn may_be_due_to_members(&self, step: u64, broken_rule: &Reason) -> bool {
+    pub(crate) fn may_be_due_to_member_change(&self, step: u64, broken_rule: &Reason) -> bool {
         // A node may deny its vote to a stranger, which is harmless and has the same rule as a second vote.
-        let is_independent = holds_for_any_members(broken_rule.rule) && broken_rule.risk.is_unsafe();
+        let is_independent = is_independent_of_members(broken_rule.rule) && broken_rule.risk.is_unsafe();
         self.has_new_members_at(step) && !is_independent
     }
 
-    /// Like [`Self::may_be_due_to_members`], for a finding.
-    pub(crate) fn may_be_found_due_to_members(&self, finding: &Finding) -> bool {
-        let is_independent = holds_for_any_members(finding.rule) || finding.is_stale_read();
+    /// Like [`Self::may_be_due_to_member_change`], for a finding.
+    pub(crate) fn may_be_found_by_member_change(&self, finding: &Finding) -> bool {
+        let is_independent = is_independent_of_members(finding.rule) || finding.is_stale_read();
         self.has_new_members_at(finding.step) && !is_independent
     }
 
     fn has_new_members_at(&self, step: u64) -> bool {
-        self.first_change_of_members.is_some_and(|change| change <= step)
+        self.first_member_change_step.is_some_and(|change| change <= step)
     }
 }
 

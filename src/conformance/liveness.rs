@@ -38,7 +38,7 @@ const NO_INDEX: u64 = 0;
 #[derive(Clone, Copy, Debug, PartialEq)]
 struct Wait {
     term: u64,
-    /// The index that the duty is about, as in [`Stall::index`].
+    /// The index that the duty is about, as in [`Stall::stuck_index`].
     index: u64,
     /// The number of the step at which the wait began.
     first_step: u64,
@@ -350,19 +350,19 @@ impl LivenessMonitor {
             return;
         }
 
-        let mut values =
+        let mut message_values =
             vec![("node", node.into()), ("term", wait.term.into()), ("index", wait.index.into())];
         if let Duty::BackUp(follower) = duty {
-            values.push(("peer", follower.into()));
+            message_values.push(("peer", follower.into()));
         }
         self.findings.push(Finding {
             rule: duty.rule(),
-            key: duty.key(),
+            key: duty.message_key(),
             node,
-            values,
-            since: wait.first_step,
+            message_values,
+            stuck_since_step: wait.first_step,
             step: step.number,
-            stall: Some(Stall { duty, term: wait.term, index: wait.index }),
+            stall: Some(Stall { duty, term: wait.term, stuck_index: wait.index }),
         });
     }
 }

@@ -4,14 +4,14 @@
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Location {
     /// The index of the file among those of the trace.
-    pub file: u16,
+    pub file_index: u16,
     /// Counted from 1. A step that was inferred has line 0.
     pub line: u32,
 }
 
 impl Location {
     /// The first line of the first file.
-    pub const START: Location = Location { file: 0, line: 1 };
+    pub const START: Location = Location { file_index: 0, line: 1 };
 
     /// Whether this is a real line, and not the location of an inferred step.
     pub fn has_line(self) -> bool {
@@ -20,6 +20,6 @@ impl Location {
 
     /// The location of a step that is inferred in the same file.
     pub fn without_line(self) -> Location {
-        Location { file: self.file, line: 0 }
+        Location { file_index: self.file_index, line: 0 }
     }
 }

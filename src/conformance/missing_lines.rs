@@ -12,7 +12,7 @@
 //! from earlier lines. The result is the catalog key of a sentence that names the missing line, such as
 //! `judge.missing-timeout`.
 
-use super::compare::Case;
+use super::compare::StepComparison;
 use super::spec::Breach;
 use super::{Fields, LogExtent, NO_SERIAL, RecordedState, TraceStep, is_election_timeout};
 use crate::model::NodeId;
@@ -27,7 +27,11 @@ mod reachable;
 const MAX_STEPS: usize = 5_000;
 
 /// Returns the catalog key that describes a missing line which could explain a breach.
-pub(super) fn find(case: &Case<'_>, breach: &Breach, past: &KnownPast<'_, Raft>) -> Option<&'static str> {
+pub(super) fn find(
+    case: &StepComparison<'_>,
+    breach: &Breach,
+    past: &KnownPast<'_, Raft>,
+) -> Option<&'static str> {
     let step = case.step;
     if !step.may_follow_missing_line && !step.is_first_of_node {
         return None;
@@ -39,7 +43,7 @@ pub(super) fn find(case: &Case<'_>, breach: &Breach, past: &KnownPast<'_, Raft>)
         if search.rests_on_outdated_field(breach.field()) {
             return Some("judge.missing-message");
         }
-        if step.log_extent == LogExtent::Detached {
+        if step.log_extent == LogExtent::SuffixAfterGap {
             let is_leader = case.before.role == Role::Leader;
             return Some(if is_leader { "judge.missing-request" } else { "judge.missing-entries" });
         }
@@ -68,7 +72,7 @@ struct Hypothesis {
 
 /// The search for missing lines before one step. "The node" is the one that takes this step.
 struct MissingLines<'a, 'b> {
-    case: &'a Case<'a>,
+    case: &'a StepComparison<'a>,
     past: &'a KnownPast<'b, Raft>,
     /// Whether lines of other nodes may be missing, too. Then their next lines are also used.
     looks_ahead: bool,
@@ -88,17 +92,17 @@ impl MissingLines<'_, '_> {
     /// All other nodes of the cluster.
     fn peers(&self) -> impl Iterator<Item = NodeId> + use<> {
         let id = self.id();
-        self.case.out.world.config.node_ids().filter(move |peer| *peer != id)
+        self.case.expected_effects.world.config.node_ids().filter(move |peer| *peer != id)
     }
 
     /// Whether a breach in this field may only be due to a value that the line takes over from earlier lines.
     fn rests_on_outdated_field(&self, wrong_field: Fields) -> bool {
-        let Case { step, state, before, .. } = *self.case;
+        let StepComparison { step, recorded_after, before, .. } = *self.case;
         // The fields whose earlier values the verdict on this step depends on.
         let mut depends_on = step.inherited_fields();
         if wrong_field == Fields::LOG {
             depends_on |= Fields::LOG;
-        } else if state.commit < before.commit_index {
+        } else if recorded_after.commit < before.commit_index {
             depends_on |= Fields::COMMIT;
         }
 
@@ -112,7 +116,7 @@ impl MissingLines<'_, '_> {
     /// Whether the next line that records a field agrees with the value that the rules give it now.
     fn later_line_agrees(&self, field: Fields) -> bool {
         let Some((next_step, next_state)) = self.next_line_with(field) else { return true };
-        let expected = self.case.expected;
+        let expected = self.case.expected_after;
         let term = term_before(next_step, &next_state);
         if field == Fields::TERM {
             return term >= expected.term();
@@ -136,7 +140,7 @@ impl MissingLines<'_, '_> {
 
     /// The node's next step whose line records these fields, and the state after it.
     fn next_line_with(&self, fields: Fields) -> Option<(&TraceStep, RecordedState)> {
-        let mut later_steps = self.steps_after(self.case.number, self.id());
+        let mut later_steps = self.steps_after(self.case.step_number, self.id());
         let (_, step) = later_steps.find(|(_, step)| step.records(fields))?;
         Some((step, step.state.as_ref()?.unpack()))
     }
@@ -151,15 +155,16 @@ impl MissingLines<'_, '_> {
 
     /// The states that a peer is known to have had around this step.
     fn known_states(&self, peer: NodeId) -> Vec<RecordedState> {
-        let Case { number, step, .. } = *self.case;
+        let StepComparison { step_number, step, .. } = *self.case;
 
         // The missing lines come before this line. If it has no state, they may come up to the node's next line with
         // one.
         let next_own_step =
-            if step.state.is_none() { self.steps_after(number, self.id()).next() } else { None };
-        let end = next_own_step.map_or(number, |(index, _)| index);
+            if step.state.is_none() { self.steps_after(step_number, self.id()).next() } else { None };
+        let end = next_own_step.map_or(step_number, |(index, _)| index);
 
-        let last_before_end = self.steps_after(number, peer).take_while(|(index, _)| *index < end).last();
+        let last_before_end =
+            self.steps_after(step_number, peer).take_while(|(index, _)| *index < end).last();
         let first_after_end = if self.looks_ahead { self.steps_after(end, peer).next() } else { None };
 
         let mut states = vec![RecordedState::of(self.node(peer))];
@@ -171,13 +176,13 @@ impl MissingLines<'_, '_> {
 
     /// Whether the step is correct if the node had these states.
     fn explains_step(&self, hypothesis: &Hypothesis) -> bool {
-        let Case { step, received, before, out, recording, .. } = *self.case;
+        let StepComparison { step, received, before, expected_effects, recording, .. } = *self.case;
         if step.sent.iter().any(|(_, message)| is_reply_of_other_term(message, hypothesis.after.term)) {
             return false;
         }
 
         // Put the node into the assumed state, let synod's Raft take the step from there, and check it again.
-        let mut effects = Out::new(before.id, out.sender, out.world);
+        let mut effects = Out::new(before.id, expected_effects.sender, expected_effects.world);
         let mut assumed = before.clone();
         assumed.become_recorded(&hypothesis.before, &mut effects);
         effects.list.clear();
@@ -185,16 +190,16 @@ impl MissingLines<'_, '_> {
         assumed.leader = assumed.leader.or(recording.evidence.leader(assumed.term()));
 
         let mut expected = assumed.clone();
-        expected.take_step(&step.event, out.sender.zip(received), NO_SERIAL, &mut effects);
+        expected.take_step(&step.event, expected_effects.sender.zip(received), NO_SERIAL, &mut effects);
 
-        let case = Case {
+        let case = StepComparison {
             before: &assumed,
-            expected: &expected,
-            out: &effects,
-            state: &hypothesis.after,
+            expected_after: &expected,
+            expected_effects: &effects,
+            recorded_after: &hypothesis.after,
             ..*self.case
         };
-        case.to_spec_step().breach().is_none()
+        case.to_spec_step().first_breach().is_none()
     }
 
     /// Whether the rest of the trace allows the node to have had this state before the step.

@@ -17,9 +17,9 @@ const MAX_DELAY_MS: f64 = 1000.0;
 pub(crate) struct AssumedOrder {
     pub node: NodeId,
     /// The line that was read first.
-    pub earlier: Location,
+    pub first_line: Location,
     /// The number of the step of the other line.
-    pub step: u64,
+    pub second_line_step: u64,
 }
 
 /// A step that has a line of a node.
@@ -32,7 +32,7 @@ pub(super) struct NodeStep<'a> {
 
 impl NodeStep<'_> {
     fn file(self) -> u16 {
-        self.recorded.location.file
+        self.recorded.location.file_index
     }
 
     /// How much later its time is, in milliseconds. It is 0 if either step has none.
@@ -41,7 +41,7 @@ impl NodeStep<'_> {
     }
 
     fn assumed_after(self, earlier: NodeStep<'_>) -> AssumedOrder {
-        AssumedOrder { node: self.node, earlier: earlier.recorded.location, step: self.number }
+        AssumedOrder { node: self.node, first_line: earlier.recorded.location, second_line_step: self.number }
     }
 }
 
@@ -52,23 +52,23 @@ impl Recording {
     }
 
     /// Where a node goes on in another file, and no dates prove that this file is the later one.
-    pub(crate) fn unproven_change_of_file(&self) -> Option<AssumedOrder> {
+    pub(crate) fn unproven_file_order(&self) -> Option<AssumedOrder> {
         find_change_of_file(self.node_steps(), |earlier, later| !self.is_proven(earlier, later))
     }
 
     /// Where a node goes on in another file, at an earlier time.
-    pub(crate) fn change_of_file_against_times(&self) -> Option<AssumedOrder> {
+    pub(crate) fn file_change_back_in_time(&self) -> Option<AssumedOrder> {
         find_change_of_file(self.node_steps(), |earlier, later| later.time_since(earlier) < 0.0)
     }
 
     /// Whether dates prove that a node's files belong in another order.
-    pub(crate) fn contradicts_dates(&self) -> bool {
-        self.has_dates && self.change_of_file_against_times().is_some()
+    pub(crate) fn file_order_contradicts_dates(&self) -> bool {
+        self.has_dates && self.file_change_back_in_time().is_some()
     }
 
     /// Whether the files were read one after another, and each shares a node with the next. No clock is then needed to
     /// put the lines in order.
-    pub(crate) fn is_concatenation(&self) -> bool {
+    pub(crate) fn are_files_sequential(&self) -> bool {
         let mut nodes = vec![BTreeSet::new(); self.files.len()];
         for step in self.node_steps() {
             nodes[usize::from(step.file())].insert(step.node);

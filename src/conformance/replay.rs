@@ -46,7 +46,7 @@ impl IrregularStep {
     }
 
     /// Whether a leader has raised an index without the replies that would allow it.
-    pub(crate) fn lacks_acknowledgment(&self) -> bool {
+    pub(crate) fn advances_index_without_acks(&self) -> bool {
         let names = [rules::MATCH.name, rules::COMMIT_BY_MAJORITY.name];
         self.broken_rule().is_some_and(|reason| names.contains(&reason.rule.name))
     }
@@ -124,7 +124,7 @@ impl<'a> Replay<'a> {
     }
 
     /// The stuck nodes, stale reads and early timeouts that were found.
-    pub fn findings(self) -> Vec<Finding> {
+    pub fn liveness_findings(self) -> Vec<Finding> {
         self.liveness.findings
     }
 
@@ -162,7 +162,7 @@ impl<'a> Replay<'a> {
             number: self.steps_taken,
             recorded: step,
             received,
-            out: &self.out,
+            effects: &self.out,
             before: before.state_as(),
             after,
             nodes: &self.nodes,

@@ -93,7 +93,7 @@ impl Delivery<'_> {
         if let Some(facts) = facts {
             // The order of lines from different files is not certain.
             let is_still_candidate = recording.files.len() == 1 && facts.last_candidate_step > number;
-            if facts.only_followed || is_still_candidate {
+            if facts.cannot_have_campaigned || is_still_candidate {
                 return Some(reason);
             }
         }
@@ -136,7 +136,7 @@ impl Delivery<'_> {
     /// Only a candidate sends RequestVote.
     fn check_candidate(&self) -> Option<Reason> {
         let facts = self.recording.evidence.term(self.term, self.from)?;
-        if !facts.only_followed || facts.campaigned() {
+        if !facts.cannot_have_campaigned || facts.campaigned() {
             return None;
         }
         Some(self.blame_sender(&VOTE_REQUEST, "sender-not-candidate"))
@@ -158,7 +158,10 @@ impl Delivery<'_> {
     }
 
     fn blame_sender(&self, requirement: &'static Requirement, key: &'static str) -> Reason {
-        Breach::new(requirement, key).with("peer", self.to).with("term", self.term).reason(self.from, None)
+        Breach::new(requirement, key)
+            .with("peer", self.to)
+            .with("term", self.term)
+            .into_reason(self.from, None)
     }
 }
 

@@ -3,8 +3,8 @@
 //! `synod judge` ([`super::compare`]) and `synod try` ([`super::external`]) both describe what they saw as a [`Step`],
 //! and leave the verdict to this module. It does not run synod's own Raft, so none of that Raft's choices is required.
 //!
-//! - [`Step::breach`] finds something that the node must not do. Each function in [`RULES`] states one rule.
-//! - [`Step::omission`] finds something that the node must do for the cluster to make progress. Only the complete
+//! - [`Step::first_breach`] finds something that the node must not do. Each function in [`RULES`] states one rule.
+//! - [`Step::undone_duty`] finds something that the node must do for the cluster to make progress. Only the complete
 //!   output of a handler shows that. A trace does not, since a program may do the work later in another thread.
 //! - [`Deviation`] is the table of safe departures from the paper, which the rules consult.
 //!
@@ -101,40 +101,40 @@ pub(super) struct Step<'a> {
     pub config: &'a Config,
     /// The configuration after the step.
     pub members: &'a Members,
-    pub observed: Observed<'a>,
+    pub observed: ObservedParts<'a>,
 }
 
 /// How much of a step is known. By default, that is the five main fields of both states, without commands.
 #[derive(Clone, Copy, Default)]
-pub(super) struct Observed<'a> {
+pub(super) struct ObservedParts<'a> {
     /// The fields whose values are only guesses. No rule rests on them.
-    pub unknown: Fields,
+    pub guessed_fields: Fields,
     /// Whether equal commands are written alike in states and messages.
-    pub has_commands: bool,
+    pub has_comparable_commands: bool,
     /// Whether a reply would be among the sent messages.
-    pub has_replies: bool,
+    pub records_sent_replies: bool,
     /// Whether the match index of a sent reply is a guess.
     pub infers_match_index: bool,
     /// Whether the received reply has more fields than Figure 2 gives it.
-    pub has_hints: bool,
+    pub has_backtracking_hints: bool,
     /// For an unknown input: whether the earlier state counts all votes that have arrived.
-    pub has_votes: bool,
+    pub knows_all_votes: bool,
     /// For an unknown input: whether it is known what the followers have acknowledged.
-    pub has_acknowledgments: bool,
+    pub knows_acknowledgments: bool,
     /// The last applied entry.
-    pub applied: Option<u64>,
+    pub last_applied: Option<u64>,
     /// The last entry in the snapshot after the step, or 0.
-    pub snapshot: u64,
+    pub snapshot_index: u64,
     pub has_new_snapshot: bool,
     /// The time left on the election timer, if the step has reset it.
-    pub timer_ms: Option<u64>,
+    pub election_timer_ms: Option<u64>,
     /// The persisted state.
-    pub disk: Option<&'a RecordedState>,
+    pub persisted_state: Option<&'a RecordedState>,
 }
 
 impl<'a> Step<'a> {
     /// The first rule that the step breaks. A rule that safety depends on goes before the others.
-    pub fn breach(&self) -> Option<Breach> {
+    pub fn first_breach(&self) -> Option<Breach> {
         match self.input {
             Input::Unknown => self.worst_breach(&RULES_WITHOUT_INPUT),
             _ => self.as_handled().worst_breach(&RULES),
@@ -142,12 +142,12 @@ impl<'a> Step<'a> {
     }
 
     /// What a step without a breach leaves undone, given that the node does nothing else until its next input.
-    pub fn omission(&self) -> Option<Breach> {
+    pub fn undone_duty(&self) -> Option<Breach> {
         self.as_handled().worst_breach(&progress::DUTIES)
     }
 
     /// Whether the node has disregarded a RequestVote, as it may.
-    pub fn disregards_input(&self) -> bool {
+    pub fn ignores_request_vote(&self) -> bool {
         self.permits(Deviation::IgnoresRequestVote)
     }
 
@@ -171,7 +171,7 @@ impl<'a> Step<'a> {
     fn as_handled(&self) -> Step<'a> {
         let leads_instead_of_campaigning =
             matches!(self.input, Input::ElectionTimeout) && self.permits(Deviation::LeadsLater);
-        if leads_instead_of_campaigning || self.disregards_input() {
+        if leads_instead_of_campaigning || self.ignores_request_vote() {
             Step { input: Input::Other, ..*self }
         } else {
             *self
@@ -180,7 +180,7 @@ impl<'a> Step<'a> {
 
     /// Whether these fields are really known, and not only guessed.
     fn knows(&self, field: Fields) -> bool {
-        !self.observed.unknown.intersects(field)
+        !self.observed.guessed_fields.intersects(field)
     }
 
     fn is_new_term(&self) -> bool {
@@ -259,7 +259,7 @@ impl<'a> Step<'a> {
         let log = &self.after.log;
         let common_prefix_len = log.common_prefix_len(other);
         let start = from.max(common_prefix_len + 1);
-        if self.observed.has_commands {
+        if self.observed.has_comparable_commands {
             (start..=to).find(|index| log.entry(*index) != other.entry(*index))
         } else {
             (start..=to).find(|index| log.term_at(*index) != other.term_at(*index))

@@ -10,7 +10,7 @@ use crate::i18n::MessageCatalog;
 use crate::model::{ABSENT_TEXT, UiText};
 
 /// A line for each node that has changed: `n3  log[1] 1:X → 2:Y`.
-pub fn lines(before: &Diagram, after: &Diagram, catalog: &MessageCatalog) -> Vec<String> {
+pub fn changed_node_lines(before: &Diagram, after: &Diagram, catalog: &MessageCatalog) -> Vec<String> {
     let mut lines = Vec::new();
     for new in &after.cards {
         let Some(old) = before.card(new.id) else { continue };
@@ -66,7 +66,7 @@ fn column_name(column: &TableColumn, catalog: &MessageCatalog) -> String {
 
 /// How many entries of its row a node knows to be committed.
 fn committed_count(card: &Card) -> String {
-    card.row.iter().filter(|cell| cell.is_committed).count().to_string()
+    card.table_row.iter().filter(|cell| cell.is_committed).count().to_string()
 }
 
 /// The catalog key of a node's role. If roles are not shown, a running node is simply up.
@@ -75,7 +75,7 @@ fn role_key(card: &Card) -> &'static str {
 }
 
 fn cell_text(card: &Card, column: usize) -> &str {
-    card.row.get(column).map_or("", |cell| &cell.text)
+    card.table_row.get(column).map_or("", |cell| &cell.text)
 }
 
 /// Says how a field has changed; `None` if it has not.

@@ -41,7 +41,7 @@ impl Format {
 pub(crate) struct Export {
     pub format: Format,
     /// Whether to draw the logs after the last step instead of the sequence.
-    pub logs: bool,
+    pub draws_logs: bool,
     /// `None` for the whole path to the current step.
     pub steps: Option<RangeInclusive<u64>>,
     /// Whether text uses ASCII in place of line characters.
@@ -52,7 +52,7 @@ impl Export {
     /// The diagram of a session's run, as the contents of a file.
     pub fn write(&self, session: &Session, catalog: &MessageCatalog) -> String {
         let catalog = &catalog.with_names(session.names());
-        if self.logs {
+        if self.draws_logs {
             self.write_logs(session.history(), catalog)
         } else {
             self.write_sequence(session.history(), catalog)
@@ -71,7 +71,7 @@ impl Export {
 
     fn write_sequence(&self, history: &History, catalog: &MessageCatalog) -> String {
         let sequence = match self.steps.clone() {
-            Some(steps) => Sequence::part(history, steps, catalog),
+            Some(steps) => Sequence::of_steps(history, steps, catalog),
             None => Sequence::of(history, catalog),
         };
         match self.format {

@@ -14,7 +14,7 @@ impl FreeRows {
 
     /// Takes up to this many rows.
     pub fn take(&mut self, rows: u16) -> u16 {
-        self.take_keeping(rows, 0)
+        self.take_leaving(rows, 0)
     }
 
     pub fn take_all_or_none(&mut self, rows: u16) -> u16 {
@@ -26,7 +26,7 @@ impl FreeRows {
     }
 
     /// Takes up to this many rows, but leaves `kept` rows free.
-    pub fn take_keeping(&mut self, rows: u16, kept: u16) -> u16 {
+    pub fn take_leaving(&mut self, rows: u16, kept: u16) -> u16 {
         let taken = rows.min(self.remaining.saturating_sub(kept));
         self.remaining -= taken;
         self.has_run_out |= taken < rows;

@@ -22,9 +22,9 @@ pub(crate) enum FaultyLinks {
 }
 
 /// The rows in which the faulty links of a diagram are drawn. Empty if there would be too many.
-pub(crate) fn drawn(diagram: &Diagram) -> Vec<FaultyLinks> {
-    let cut = groups(&diagram.cuts).into_iter().map(FaultyLinks::Cut);
-    let slow = groups(&diagram.slow).into_iter().map(FaultyLinks::Slow);
+pub(crate) fn faulty_link_rows(diagram: &Diagram) -> Vec<FaultyLinks> {
+    let cut = groups(&diagram.cut_links).into_iter().map(FaultyLinks::Cut);
+    let slow = groups(&diagram.slow_links).into_iter().map(FaultyLinks::Slow);
     let rows: Vec<FaultyLinks> = cut.chain(slow).collect();
     if rows.len() <= MAX_DRAWN { rows } else { Vec::new() }
 }

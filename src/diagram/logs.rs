@@ -89,7 +89,7 @@ impl LogFigure {
     }
 
     /// The logs at the end of a part of a run, with the entries that were overwritten from its first step on.
-    pub fn since(first_step: u64, history: &History, catalog: &MessageCatalog) -> LogFigure {
+    pub fn with_overwrites_since(first_step: u64, history: &History, catalog: &MessageCatalog) -> LogFigure {
         let step = Timeline::of(history).current_step_number();
         let table = table_after(history, step);
         let mut figure = LogFigure::of_table(&table, step, catalog);
@@ -181,7 +181,7 @@ impl LogFigure {
 
         self.draw_table(&mut canvas, (MARGIN, MARGIN / 2.0), ROW_HEIGHT);
         for (index, note) in (self.row_count()..).zip(&self.notes) {
-            canvas.text((MARGIN * 1.5, row_middle(index)), Anchor::Start, note, canvas::DIM);
+            canvas.text((MARGIN * 1.5, row_middle(index)), Anchor::Start, note, canvas::DIM_COLOR);
         }
         canvas.finish()
     }
@@ -198,13 +198,22 @@ impl LogFigure {
         for (index, row) in self.rows.iter().enumerate() {
             let mut x = left;
             let y = top + row_height * (index as f32 + 0.5);
-            let usual_color = if index == 0 { canvas::DIM } else { canvas::TEXT };
+            let usual_color = if index == 0 { canvas::DIM_COLOR } else { canvas::TEXT_COLOR };
             for (cell, width) in row.iter().zip(&widths) {
                 if let Some(hue) = cell.hue {
-                    let fill = if cell.is_setback { canvas::PAPER } else { canvas::pale(hue) };
-                    canvas.rectangle((x, y - box_height / 2.0), (*width, box_height), fill, canvas::TEXT);
+                    let fill = if cell.is_setback {
+                        canvas::BACKGROUND_COLOR
+                    } else {
+                        canvas::background_color(hue)
+                    };
+                    canvas.rectangle(
+                        (x, y - box_height / 2.0),
+                        (*width, box_height),
+                        fill,
+                        canvas::TEXT_COLOR,
+                    );
                 }
-                let color = if cell.is_setback { canvas::BAD } else { usual_color };
+                let color = if cell.is_setback { canvas::BAD_COLOR } else { usual_color };
                 canvas.text((x + width / 2.0, y), Anchor::Middle, &cell.text, color);
                 x += width;
             }
@@ -225,7 +234,11 @@ impl LogFigure {
                 let id = format!("r{index}c{column}");
                 blocks.push(format!("{id}[\"{}\"]", mermaid_text(&cell.text)));
                 styles.push(match cell.hue {
-                    Some(hue) => format!("style {id} fill:{},color:{}", canvas::pale(hue), canvas::TEXT),
+                    Some(hue) => format!(
+                        "style {id} fill:{},color:{}",
+                        canvas::background_color(hue),
+                        canvas::TEXT_COLOR
+                    ),
                     None => format!("style {id} fill:none,stroke:none"),
                 });
             }
@@ -244,9 +257,9 @@ fn table_after(history: &History, step: u64) -> NodeTable {
     let facts = sim.facts();
 
     // A grid has only the columns around its focus, so the focus is moved to show the end of a long log.
-    let grid_len = overview::between(history, moment, None, &facts, None).table.grid.len;
+    let grid_len = overview::after_step_from_facts(history, moment, None, &facts, None).table.grid.len;
     let focus = grid_len.saturating_sub(GRID_REACH).max(1);
-    overview::between(history, moment, None, &facts, Some(focus)).table
+    overview::after_step_from_facts(history, moment, None, &facts, Some(focus)).table
 }
 
 /// The entries in the columns of the final table that were overwritten in this step or later.
@@ -263,7 +276,13 @@ fn replaced_since(first_step: u64, history: &History, table: &NodeTable) -> Vec<
         {
             let before = history.replay(timeline.moment_id(step.number - 1).unwrap_or(0)).0.facts();
             let after = reader.cluster().facts();
-            let overview = overview::between(history, moment, Some(&before), &after, Some(table.grid.focus));
+            let overview = overview::after_step_from_facts(
+                history,
+                moment,
+                Some(&before),
+                &after,
+                Some(table.grid.focus),
+            );
             replaced.extend(overview.table.grid.replaced);
         }
     }

@@ -5,7 +5,7 @@
 //! the log index that the table must keep in view.
 
 use crate::catalog;
-use crate::explain::pseudocode::ChangedCheck;
+use crate::explain::pseudocode::CheckChangedByBug;
 use crate::model::overview::{NodeTable, Overview, OverviewInput};
 use crate::model::{AnyEnvelope, Facts};
 use crate::sim::history::{History, MomentId};
@@ -23,7 +23,7 @@ pub fn of(facts: &Facts) -> Overview {
 /// The overview at a moment of a run. It needs two replays, for the states before and after the last step.
 pub fn at(history: &History, moment: MomentId) -> Overview {
     let before = history.moment(moment).map(|last| facts_at(history, last.parent));
-    between(history, moment, before.as_ref(), &facts_at(history, moment), None)
+    after_step_from_facts(history, moment, before.as_ref(), &facts_at(history, moment), None)
 }
 
 fn facts_at(history: &History, moment: MomentId) -> Facts {
@@ -33,32 +33,32 @@ fn facts_at(history: &History, moment: MomentId) -> Facts {
 
 /// Like [`at`], given the facts before and after the step that led to the moment. `focus` is the grid position
 /// to show instead of the one in play.
-pub fn between(
+pub fn after_step_from_facts(
     history: &History,
     moment: MomentId,
     before: Option<&Facts>,
     facts: &Facts,
     focus: Option<u64>,
 ) -> Overview {
-    let before = before.map(|facts| Before { facts, table: None });
+    let before = before.map(|facts| EarlierState { facts, table: None });
     after_step(history, moment, &RecentMessages::up_to(history, moment), before, facts, focus, None)
 }
 
 /// The state before a step, or before all steps of a key.
 #[derive(Clone, Copy)]
-pub(crate) struct Before<'a> {
+pub(crate) struct EarlierState<'a> {
     pub facts: &'a Facts,
     /// Its table, if that has already been computed.
     pub table: Option<&'a NodeTable>,
 }
 
-/// Like [`between`], for a caller that keeps the recent messages, and perhaps the table before the last step. The
-/// rounds include that of the `explained` message.
+/// Like [`after_step_from_facts`], for a caller that keeps the recent messages, and perhaps the table before the last
+/// step. The rounds include that of the `explained` message.
 pub(crate) fn after_step(
     history: &History,
     moment: MomentId,
     recent: &RecentMessages,
-    before: Option<Before<'_>>,
+    before: Option<EarlierState<'_>>,
     facts: &Facts,
     focus: Option<u64>,
     explained: Option<&dyn AnyEnvelope>,
@@ -76,7 +76,9 @@ pub(crate) fn after_step(
 
     // A note on a check that a bug has replaced is false, and a true one would give a secret bug away.
     let notes = &mut overview.table.grid.observations;
-    notes.retain(|note| !note.explaining_rule.is_some_and(|check| ChangedCheck::includes(check, facts)));
+    notes.retain(|note| {
+        !note.explaining_rule.is_some_and(|check| CheckChangedByBug::affects_rule(check, facts))
+    });
     let Some(before) = before else { return overview };
 
     // The changes are found by comparing with the earlier table, scrolled to the same position.

@@ -4,14 +4,14 @@
 //! [`result`]. The lab draws the rows that are visible. [`text`], [`svg`] and [`mermaid`] write a whole [`Sequence`].
 
 use super::hue;
-use crate::explain::step::{Form, StepDescriber};
+use crate::explain::step::{SentenceLength, StepDescriber};
 use crate::i18n::MessageCatalog;
 use crate::model::overview::Tone;
 use crate::model::{Activity, AnyEnvelope, AnyInFlight, Event, Facts, MessageId, NodeId, NodeSet, UiText};
 use crate::sim::Step;
 use crate::sim::history::History;
 use crate::sim::history::timeline::Timeline;
-use outline::{Outline, Span};
+use outline::{RowOutline, StepRange};
 use std::ops::RangeInclusive;
 
 pub(crate) mod label;
@@ -26,7 +26,7 @@ pub(crate) mod text;
 #[derive(Clone, Debug)]
 pub(crate) struct Sequence {
     /// The names of the lanes.
-    pub names: Vec<String>,
+    pub lane_names: Vec<String>,
     /// The events in order, followed by the messages that are still in flight.
     pub rows: Vec<Row>,
 }
@@ -35,10 +35,10 @@ pub(crate) struct Sequence {
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct Row {
     /// `None` for what has not happened yet.
-    pub steps: Option<Span>,
-    pub mark: Mark,
+    pub steps: Option<StepRange>,
+    pub event: RowEvent,
     /// The nodes that are down after the row.
-    pub down: NodeSet,
+    pub down_nodes: NodeSet,
     /// The color of the ballot or term, or 0.
     pub hue: u64,
     /// The message, request or timer.
@@ -53,13 +53,13 @@ pub(crate) struct Row {
 
 /// What a row draws on the lanes.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(crate) enum Mark {
+pub(crate) enum RowEvent {
     Message(Arrow),
     Node(NodeId, NodeEvent),
     /// A change that concerns no single node, such as a partition.
-    Cluster,
+    ClusterWide,
     /// Heartbeats that change nothing.
-    Heartbeats,
+    IdleHeartbeats,
 }
 
 /// A message from one lane to another.
@@ -69,7 +69,7 @@ pub(crate) struct Arrow {
     pub from: NodeId,
     pub to: NodeId,
     /// The step that sent the message.
-    pub sent: u64,
+    pub sent_step: u64,
     pub fate: Fate,
 }
 
@@ -78,7 +78,7 @@ pub(crate) struct Arrow {
 pub(crate) enum Fate {
     Delivered,
     /// Delivered right after a delay, or after its sender has crashed.
-    Late,
+    DeliveredLate,
     Dropped,
     Delayed,
     Released,
@@ -99,18 +99,18 @@ pub(crate) enum NodeEvent {
 impl Sequence {
     /// The whole run up to the current step.
     pub fn of(history: &History, catalog: &MessageCatalog) -> Sequence {
-        Sequence::part(history, 1..=u64::MAX, catalog)
+        Sequence::of_steps(history, 1..=u64::MAX, catalog)
     }
 
     /// These steps of the path to the current one, and the messages in flight after them.
-    pub fn part(history: &History, steps: RangeInclusive<u64>, catalog: &MessageCatalog) -> Sequence {
+    pub fn of_steps(history: &History, steps: RangeInclusive<u64>, catalog: &MessageCatalog) -> Sequence {
         let timeline = Timeline::of(history);
         let last = timeline.current_step_number().min(*steps.end());
 
         let mut reader = RowReader::new(history);
-        let outline = Outline::of(&timeline, *steps.start()..=last);
+        let outline = RowOutline::of(&timeline, *steps.start()..=last);
         let mut rows: Vec<Row> =
-            outline.spans().iter().filter_map(|span| Row::of(*span, &mut reader, catalog)).collect();
+            outline.step_ranges().iter().filter_map(|span| Row::of(*span, &mut reader, catalog)).collect();
 
         // Messages in flight follow in the order in which they are due, and delayed ones come last.
         let (sim, _) = history.replay(timeline.moment_id(last).unwrap_or(0));
@@ -119,7 +119,7 @@ impl Sequence {
         flights.sort_by_key(|flight| (flight.held, flight.due));
         rows.extend(flights.into_iter().map(|flight| Row::in_flight(flight, &facts, catalog)));
 
-        Sequence { names: facts.nodes.iter().map(|node| node.name().into()).collect(), rows }
+        Sequence { lane_names: facts.nodes.iter().map(|node| node.name().into()).collect(), rows }
     }
 }
 
@@ -137,27 +137,27 @@ impl<'a> RowReader<'a> {
 
 impl Row {
     /// Describes the steps of a row. Returns `None` if they are not on the current branch.
-    pub fn of(span: Span, reader: &mut RowReader<'_>, catalog: &MessageCatalog) -> Option<Row> {
+    pub fn of(span: StepRange, reader: &mut RowReader<'_>, catalog: &MessageCatalog) -> Option<Row> {
         // The fields of messages and the compared values do not fit into a row.
         let catalog = &catalog.without_detail();
         let timeline = Timeline::of(reader.history);
         let activities = timeline.activities(span.last);
         let nodes = reader.history.cluster().config().node_ids();
-        let down: NodeSet = nodes.filter(|node| activities[node.index()] == Activity::Down).collect();
+        let down_nodes: NodeSet = nodes.filter(|node| activities[node.index()] == Activity::Down).collect();
 
-        if span.is_folded(&timeline) {
-            return Some(Row::of_heartbeats(span, down, &timeline, catalog));
+        if span.is_folded_heartbeats(&timeline) {
+            return Some(Row::of_heartbeats(span, down_nodes, &timeline, catalog));
         }
 
-        let description = reader.accounts.read(timeline.moment_id(span.last)?)?;
+        let description = reader.accounts.describe(timeline.moment_id(span.last)?)?;
         let step = &description.step;
-        let mark = Mark::of(step, span, down);
+        let event = RowEvent::of(step, span, down_nodes);
 
         let voters = reader.history.cluster().config().acceptors().len() as u8;
-        let mut result = result::of(&description, voters, Form::Brief, catalog);
-        let short = result::of(&description, voters, Form::Short, catalog);
+        let mut result = result::step_result_text(&description, voters, SentenceLength::Brief, catalog);
+        let short = result::step_result_text(&description, voters, SentenceLength::Short, catalog);
         let short_result = if short == result { None } else { Some(short) };
-        if let Mark::Message(Arrow { fate: Fate::Late, from, .. }) = mark {
+        if let RowEvent::Message(Arrow { fate: Fate::DeliveredLate, from, .. }) = event {
             result = catalog.format(&UiText::plain("sequence.late").with("from", from).with("text", result));
         }
 
@@ -165,8 +165,8 @@ impl Row {
         let message = step.message.as_deref().or(step.sent.first().map(|sent| &**sent));
         Some(Row {
             steps: Some(span),
-            mark,
-            down,
+            event,
+            down_nodes,
             hue: message.map_or(hue::NONE, label::hue),
             label: label::of_step(step, catalog),
             result,
@@ -176,11 +176,16 @@ impl Row {
     }
 
     /// The one row for several steps of heartbeats.
-    fn of_heartbeats(span: Span, down: NodeSet, timeline: &Timeline<'_>, catalog: &MessageCatalog) -> Row {
+    fn of_heartbeats(
+        span: StepRange,
+        down_nodes: NodeSet,
+        timeline: &Timeline<'_>,
+        catalog: &MessageCatalog,
+    ) -> Row {
         Row {
             steps: Some(span),
-            mark: Mark::Heartbeats,
-            down,
+            event: RowEvent::IdleHeartbeats,
+            down_nodes,
             hue: hue::NONE,
             label: catalog.get("sequence.heartbeats").into(),
             result: result::of_fold(span, timeline, catalog),
@@ -195,8 +200,8 @@ impl Row {
         let message = &*flight.message;
         Row {
             steps: None,
-            mark: Mark::Message(Arrow::of(message, Fate::InFlight)),
-            down: facts.down(),
+            event: RowEvent::Message(Arrow::of(message, Fate::InFlight)),
+            down_nodes: facts.down(),
             hue: label::hue(message),
             label: label::of_message(message, catalog),
             result: result::in_flight(flight, facts, catalog),
@@ -206,11 +211,11 @@ impl Row {
     }
 
     /// An event other than a delivery that has not happened yet.
-    pub fn pending(mark: Mark, text: String, facts: &Facts) -> Row {
+    pub fn pending(event: RowEvent, text: String, facts: &Facts) -> Row {
         Row {
             steps: None,
-            mark,
-            down: facts.down(),
+            event,
+            down_nodes: facts.down(),
             hue: hue::NONE,
             label: String::new(),
             result: text,
@@ -220,32 +225,38 @@ impl Row {
     }
 
     /// The step number, or the first and the last.
-    pub fn number(&self) -> String {
-        self.steps.map_or_default(Span::label)
+    pub fn step_label(&self) -> String {
+        self.steps.map_or_default(StepRange::label)
     }
 }
 
-impl Span {
+impl StepRange {
     /// `7`, or `7–10`.
     pub fn label(self) -> String {
-        let Span { first, last } = self;
+        let StepRange { first, last } = self;
         if first < last { format!("{first}–{last}") } else { first.to_string() }
     }
 }
 
 impl Arrow {
     fn of(message: &dyn AnyEnvelope, fate: Fate) -> Arrow {
-        Arrow { id: message.id(), from: message.from(), to: message.to(), sent: message.sent_in_step(), fate }
+        Arrow {
+            id: message.id(),
+            from: message.from(),
+            to: message.to(),
+            sent_step: message.sent_in_step(),
+            fate,
+        }
     }
 }
 
-impl Mark {
+impl RowEvent {
     /// What the last step of a row draws on the lanes.
-    fn of(step: &Step, row: Span, down: NodeSet) -> Mark {
+    fn of(step: &Step, row: StepRange, down: NodeSet) -> RowEvent {
         let Some(message) = step.message.as_deref() else {
             return match step.event.node() {
-                Some(node) => Mark::Node(node, NodeEvent::of(&step.event)),
-                None => Mark::Cluster,
+                Some(node) => RowEvent::Node(node, NodeEvent::of(&step.event)),
+                None => RowEvent::ClusterWide,
             };
         };
 
@@ -256,10 +267,10 @@ impl Mark {
             Event::Hold(_) => Fate::Delayed,
             Event::Release(_) => Fate::Released,
             Event::Duplicate(_) => Fate::Duplicated,
-            _ if was_delayed || down.contains(message.from()) => Fate::Late,
+            _ if was_delayed || down.contains(message.from()) => Fate::DeliveredLate,
             _ => Fate::Delivered,
         };
-        Mark::Message(Arrow::of(message, fate))
+        RowEvent::Message(Arrow::of(message, fate))
     }
 }
 

@@ -30,11 +30,11 @@ const TRIAL_RUNS: usize = 20;
 #[derive(Clone, Debug)]
 pub struct Plan {
     /// The options that vary, by their last name: `ack` for `option=ack=none,all`.
-    pub varied: Vec<String>,
+    pub varied_options: Vec<String>,
     /// The variants: every combination of the varied options. There is at least one.
     pub variants: Vec<Variant>,
     /// The number of runs for each variant.
-    pub runs: usize,
+    pub runs_per_variant: usize,
     /// The maximum number of events in one run.
     pub max_events: u64,
     /// Whether `isolate` keeps the earlier cuts. In a lesson file, it does not.
@@ -44,7 +44,7 @@ pub struct Plan {
 /// One combination of options. Its runs differ only in their seeds.
 #[derive(Clone, Debug)]
 pub struct Variant {
-    /// The option values, in the order of [`Plan::varied`].
+    /// The option values, in the order of [`Plan::varied_options`].
     pub values: Vec<String>,
     /// The cluster setup with those options applied.
     pub setup: Setup,
@@ -76,19 +76,19 @@ impl fmt::Display for MeasureError {
 impl std::error::Error for MeasureError {}
 
 /// A [`MeasureError`] with the variant in which it happened.
-pub(crate) struct StoppedVariant {
+pub(crate) struct VariantError {
     /// Such as `nodes=3 ack=all`. Empty if nothing varies.
     pub settings: String,
-    pub stopped: Box<MeasureError>,
+    pub error: Box<MeasureError>,
 }
 
 /// The results of a measurement in which a command may have stopped some runs.
 pub(crate) struct Measurement {
     pub values: Values,
     /// The positions in [`Values::all`] of the runs that did not finish, which have no value.
-    pub unfinished: BTreeSet<usize>,
+    pub unfinished_runs: BTreeSet<usize>,
     /// What stopped the first of them.
-    pub first_stop: Option<StoppedVariant>,
+    pub first_error: Option<VariantError>,
 }
 
 /// The results of all runs.
@@ -97,7 +97,7 @@ pub struct Values {
     /// The values, ordered by variant and then by seed; `None` if a run's value is missing or false.
     pub all: Vec<Option<f64>>,
     /// Whether the values are booleans.
-    pub are_flags: bool,
+    pub are_booleans: bool,
     /// Whether they are times in milliseconds.
     pub are_times: bool,
 }
@@ -164,32 +164,38 @@ impl<'a> Variation<'a> {
 }
 
 impl Plan {
-    /// Plans `runs` runs for every combination of options such as `option=ack=none,majority,all` and
+    /// Plans `runs_per_variant` runs for every combination of options such as `option=ack=none,majority,all` and
     /// `nodes=3,5`.
-    pub fn new(setup: &Setup, vary: &[&str], runs: usize) -> Result<Plan, Diagnostic> {
+    pub fn new(setup: &Setup, vary: &[&str], runs_per_variant: usize) -> Result<Plan, Diagnostic> {
         let mut variants = vec![Variant { values: Vec::new(), setup: setup.clone() }];
-        let mut varied = Vec::new();
+        let mut varied_options = Vec::new();
         for text in vary {
             let variation = Variation::parse(text);
-            varied.push(variation.option.unwrap_or(variation.key).to_string());
+            varied_options.push(variation.option.unwrap_or(variation.key).to_string());
             variants = variation.expand(&variants)?;
         }
 
-        if runs == 0 || runs.saturating_mul(variants.len()) > MAX_RUNS {
+        if runs_per_variant == 0 || runs_per_variant.saturating_mul(variants.len()) > MAX_RUNS {
             return Err(Diagnostic::from_key("measure.runs").with("most", MAX_RUNS / variants.len()));
         }
-        Ok(Plan { varied, variants, runs, max_events: u64::MAX, isolate_keeps_cuts: true })
+        Ok(Plan {
+            varied_options,
+            variants,
+            runs_per_variant,
+            max_events: u64::MAX,
+            isolate_keeps_cuts: true,
+        })
     }
 
     /// The varied options with their values in a variant, such as `nodes=3 ack=all`.
     fn settings(&self, variant: &Variant) -> String {
-        let pairs = self.varied.iter().zip(&variant.values);
+        let pairs = self.varied_options.iter().zip(&variant.values);
         join(pairs.map(|(name, value)| format!("{name}={value}")), " ")
     }
 
     /// The total number of runs.
     pub fn total_runs(&self) -> usize {
-        self.runs * self.variants.len()
+        self.runs_per_variant * self.variants.len()
     }
 
     /// Executes all runs and counts the finished ones in `done`. If any run fails, returns the error of the
@@ -201,11 +207,11 @@ impl Plan {
         threads: usize,
         done: &AtomicUsize,
     ) -> Result<Values, MeasureError> {
-        let scripts = self.parse(lines, expression).map_err(|error| *error.stopped)?;
+        let scripts = self.parse(lines, expression).map_err(|error| *error.error)?;
         let results = self.run_all(&scripts, threads, done, |_| true);
 
         let measurement = self.collect(results, expression);
-        measurement.first_stop.map_or(Ok(measurement.values), |error| Err(*error.stopped))
+        measurement.first_error.map_or(Ok(measurement.values), |error| Err(*error.error))
     }
 
     /// Like [`Plan::play`], but goes on after a run that a command has stopped, and an error names its variant.
@@ -215,9 +221,9 @@ impl Plan {
         expression: &str,
         threads: usize,
         done: &AtomicUsize,
-    ) -> Result<Measurement, StoppedVariant> {
+    ) -> Result<Measurement, VariantError> {
         let scripts = self.parse(lines, expression)?;
-        let mut trials = (0..self.runs.min(TRIAL_RUNS) as u64).flat_map(|seed_offset| {
+        let mut trials = (0..self.runs_per_variant.min(TRIAL_RUNS) as u64).flat_map(|seed_offset| {
             scripts.iter().map(move |script| script.run(seed_offset, self.max_events))
         });
         // An error without a line is one of the measured expression, so the script has finished.
@@ -237,8 +243,8 @@ impl Plan {
     }
 
     /// Names the variant of the run with this index.
-    fn in_variant(&self, index: usize, stopped: Box<MeasureError>) -> StoppedVariant {
-        StoppedVariant { settings: self.settings(&self.variants[index / self.runs]), stopped }
+    fn in_variant(&self, index: usize, error: Box<MeasureError>) -> VariantError {
+        VariantError { settings: self.settings(&self.variants[index / self.runs_per_variant]), error }
     }
 
     /// Parses the script and the expression for each variant.
@@ -246,13 +252,11 @@ impl Plan {
         &self,
         lines: &[impl AsRef<str>],
         expression: &str,
-    ) -> Result<Vec<MeasuredScript<'_>>, StoppedVariant> {
+    ) -> Result<Vec<MeasuredScript<'_>>, VariantError> {
         let mut scripts = Vec::new();
         for variant in &self.variants {
             let script = MeasuredScript::parse(self, &variant.setup, lines, expression).map_err(Box::new);
-            scripts.push(
-                script.map_err(|stopped| StoppedVariant { settings: self.settings(variant), stopped })?,
-            );
+            scripts.push(script.map_err(|error| VariantError { settings: self.settings(variant), error })?);
         }
         Ok(scripts)
     }
@@ -274,8 +278,8 @@ impl Plan {
                 return None;
             }
 
-            let script = &scripts[index / self.runs];
-            let seed_offset = (index % self.runs) as u64;
+            let script = &scripts[index / self.runs_per_variant];
+            let seed_offset = (index % self.runs_per_variant) as u64;
             let result = script.run(seed_offset, self.max_events);
             if result.as_ref().is_err_and(&is_fatal) {
                 first_failure.fetch_min(index, Ordering::Relaxed);
@@ -289,29 +293,29 @@ impl Plan {
     /// Separates the values of the runs from their errors.
     fn collect(&self, results: Vec<RunResult>, expression: &str) -> Measurement {
         let mut samples = Vec::new();
-        let mut unfinished = BTreeSet::new();
-        let mut first_stop = None;
+        let mut unfinished_runs = BTreeSet::new();
+        let mut first_error = None;
         for (index, result) in results.into_iter().enumerate() {
             samples.push(result.unwrap_or_else(|stopped| {
-                first_stop.get_or_insert_with(|| self.in_variant(index, stopped));
-                unfinished.insert(index);
+                first_error.get_or_insert_with(|| self.in_variant(index, stopped));
+                unfinished_runs.insert(index);
                 None
             }));
         }
 
         // If no run has a value, nothing says that the expression is a condition.
-        let are_flags = samples.iter().any(Option::is_some)
+        let are_booleans = samples.iter().any(Option::is_some)
             && samples.iter().flatten().all(|sample| matches!(sample, Sample::Flag(_)));
-        let are_times = !are_flags && (expression.ends_with(".latency") || expression == "time");
+        let are_times = !are_booleans && (expression.ends_with(".latency") || expression == "time");
         let numbers = samples.into_iter().map(|run| run.and_then(Sample::number)).collect();
-        Measurement { values: Values { all: numbers, are_flags, are_times }, unfinished, first_stop }
+        Measurement { values: Values { all: numbers, are_booleans, are_times }, unfinished_runs, first_error }
     }
 
     /// The distribution of the values for each variant.
     pub fn distributions(&self, values: &Values) -> Vec<Distribution> {
         let mut distributions = Vec::new();
-        for (variant, runs) in self.variants.iter().zip(values.all.chunks(self.runs)) {
-            let mut distribution = Distribution::of(variant.values.join(" "), runs, values.are_flags);
+        for (variant, runs) in self.variants.iter().zip(values.all.chunks(self.runs_per_variant)) {
+            let mut distribution = Distribution::of(variant.values.join(" "), runs, values.are_booleans);
             distribution.setting = self.settings(variant);
             distribution.is_time = values.are_times;
             distributions.push(distribution);

@@ -13,21 +13,21 @@ mod clients;
 mod design;
 mod fault;
 mod figures;
+mod finished_run;
 mod link;
 mod loss;
-pub(crate) mod moment;
 mod question;
-mod record;
 mod run;
 mod sites;
+pub(crate) mod time_window;
 
 pub use clients::{Kind, Reply, Request};
 pub use design::{Design, Setting};
 pub use fault::{Fault, FaultAction, Target};
 pub(crate) use figures::Figure;
-pub use figures::{Figures, Period, Span};
+pub use figures::{Figures, Period, TimeSpan};
+pub use finished_run::{FinishedRun, Outage};
 pub use question::{Question, Variation, question, questions};
-pub use record::{FinishedRun, Outage};
 pub use run::Run;
 pub use sites::Site;
 
@@ -69,18 +69,18 @@ impl Experiment {
     }
 
     /// Runs both designs to the end.
-    pub fn records(&self) -> [FinishedRun; 2] {
+    pub fn run_both(&self) -> [FinishedRun; 2] {
         self.start().map(|run| run.finish().0)
     }
 
     /// The requests that the experiment is about. Either both designs have a reader, or neither.
-    pub(crate) fn subject(&self) -> Kind {
+    pub(crate) fn measured_request_kind(&self) -> Kind {
         self.designs[0].subject()
     }
 
     /// What the clients do.
     pub(crate) fn workload(&self) -> UiText {
-        let key = match self.subject() {
+        let key = match self.measured_request_kind() {
             Kind::Write => "tradeoffs.writer",
             Kind::Read => "tradeoffs.reader",
         };
@@ -97,7 +97,7 @@ impl Experiment {
     }
 
     /// What the model leaves out, as far as it can matter in these runs.
-    pub(crate) fn limits(&self, records: &[FinishedRun; 2], catalog: &MessageCatalog) -> String {
+    pub(crate) fn model_limitations(&self, records: &[FinishedRun; 2], catalog: &MessageCatalog) -> String {
         let mut keys = vec![String::from("tradeoffs.limits")];
         keys.extend(self.designs.iter().map(|design| format!("tradeoffs.limits-{}", design.protocol())));
         keys.dedup();

@@ -12,7 +12,7 @@
 //! 3. [`corpus`] saves the runs that reach a new [`shape`] of state. Most new runs branch from one of those, preferably
 //!    from one with [`warnings`].
 //! 4. When a run fails, [`shrink`] removes the events that it does not need, and [`failing_run`] replays the rest on an
-//!    ordinary cluster. For the report, [`story`] finds the steps in which the change acts.
+//!    ordinary cluster. For the report, [`annotated_run`] finds the steps in which the change acts.
 //!
 //! A failure that the protocol also has without the change is a *baseline* failure. It is reported only until one is
 //! found that needs the change.
@@ -29,7 +29,7 @@
 use crate::catalog::Setup;
 use crate::model::{Config, Diagnostic, Profile, UiText, Violation};
 use crate::protocol::classify::elects_by_ballot;
-use crate::search::recovery::run::Context;
+use crate::search::recovery::run::SearchContext;
 use crate::util::tasks::{self, Task};
 use plan::{Variant, VariantRun};
 use std::fmt;
@@ -38,6 +38,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 #[cfg(feature = "terminal")]
 mod actions;
+#[cfg(feature = "terminal")]
+pub(crate) mod annotated_run;
 mod corpus;
 mod episode;
 mod failing_run;
@@ -48,8 +50,6 @@ mod round_robin;
 mod safety;
 mod shape;
 mod shrink;
-#[cfg(feature = "terminal")]
-pub(crate) mod story;
 mod warnings;
 pub(crate) mod wording;
 
@@ -62,13 +62,13 @@ pub(crate) use crate::search::recovery::harm::is_proof_invariant;
 pub(crate) use actions::Action;
 pub(crate) use failing_run::FailingRun;
 #[cfg(feature = "terminal")]
-pub(crate) use plan::has_retries;
+pub(crate) use plan::clients_retry;
 
 /// The default number of steps in the search for a violation.
 pub(crate) const DEFAULT_STEPS: u64 = 500_000;
 /// The default number of steps in the last level of `synod try`, which needs fewer because it also checks every step.
 #[cfg(feature = "terminal")]
-pub(crate) const DEFAULT_CHECKED_STEPS: u64 = 150_000;
+pub(crate) const DEFAULT_GRADER_STEPS: u64 = 150_000;
 /// The number of runs that end with an outage, unless the budget is small.
 const MAX_TRIALS: u64 = 1_000;
 /// About how many steps such a run takes.
@@ -86,16 +86,22 @@ pub(crate) struct Budget {
     /// The number of steps in the search for a violation. A small number also limits the test of progress.
     pub steps: u64,
     /// The only cluster size to try, or `None` for several.
-    pub nodes: Option<u8>,
+    pub only_cluster_size: Option<u8>,
     /// Whether clients retry even without serial numbers.
-    pub retries: bool,
+    pub forces_client_retries: bool,
     /// Whether a run fails as soon as an external server breaks a rule, even if no harm follows.
-    pub checks_steps: bool,
+    pub checks_server_steps: bool,
 }
 
 impl Default for Budget {
     fn default() -> Budget {
-        Budget { seed: 1, steps: DEFAULT_STEPS, nodes: None, retries: false, checks_steps: false }
+        Budget {
+            seed: 1,
+            steps: DEFAULT_STEPS,
+            only_cluster_size: None,
+            forces_client_retries: false,
+            checks_server_steps: false,
+        }
     }
 }
 
@@ -110,7 +116,7 @@ impl Budget {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct SearchResult {
     /// A failing run. Until the verdict is final, a shorter one may replace it, or one that needs the change.
-    pub finding: Option<Arc<FailingRun>>,
+    pub failing_run: Option<Arc<FailingRun>>,
     /// The number of runs that were checked.
     pub runs: u64,
     /// The number of steps in those runs.
@@ -127,30 +133,30 @@ pub(crate) struct WhatIfReport {
     /// Whether the cluster can get stuck.
     pub progress: SearchResult,
     /// The first violation of each helper invariant. These are not failures: a safe change may violate one.
-    pub notes: Vec<Violation>,
+    pub helper_invariant_violations: Vec<Violation>,
     /// The cluster sizes that are tried.
-    pub sizes: Vec<u8>,
+    pub cluster_sizes: Vec<u8>,
     /// The kinds of events that no run contains.
-    pub untried: Vec<plan::Untried>,
+    pub untried_event_kinds: Vec<plan::UntriedEventKind>,
     /// Whether there is an injected bug or an external server.
-    pub has_change: bool,
+    pub has_bug_or_server: bool,
     /// Whether a bug in a timer is injected. Timers fire at will here, so the search cannot see its harm.
     pub has_timer_bug: bool,
     /// Whether a violation is being shrunk, so that a shorter run is about to be reported.
     pub is_shrinking: bool,
     /// Whether an external server has left every step to synod, so that the runs say nothing about it.
-    pub is_all_delegated: bool,
+    pub has_server_delegated_all: bool,
     /// What synod keeps in a crash for an external server that has no restart handler.
-    pub restart_note: Option<UiText>,
+    pub no_restart_handler_note: Option<UiText>,
     /// Why the search had to stop: an external server gave no valid response. The value `request` is its input.
     pub error: Option<UiText>,
 }
 
 impl WhatIfReport {
     /// The run to show. One that needs the change comes before a baseline failure, and a violation before a stuck run.
-    pub(crate) fn finding(&self) -> Option<&Arc<FailingRun>> {
-        let mut findings = self.safety.finding.iter().chain(&self.progress.finding);
-        let needs_change = findings.clone().find(|finding| !finding.is_baseline);
+    pub(crate) fn failing_run_to_show(&self) -> Option<&Arc<FailingRun>> {
+        let mut findings = self.safety.failing_run.iter().chain(&self.progress.failing_run);
+        let needs_change = findings.clone().find(|finding| !finding.fails_without_change);
         needs_change.or_else(|| findings.next())
     }
 
@@ -174,7 +180,7 @@ struct Shared {
     report: Mutex<WhatIfReport>,
     /// A violation that the test of progress came across, and that the search for violations has yet to pick up.
     stray_violation: Mutex<Option<VariantRun>>,
-    context: Arc<Context>,
+    context: Arc<SearchContext>,
 }
 
 impl Shared {
@@ -209,18 +215,18 @@ impl WhatIf {
     pub(crate) fn new(setup: &Setup, budget: Budget) -> Result<WhatIf, Diagnostic> {
         check_supported(setup.profile(), &setup.config).map_err(Diagnostic::new)?;
 
-        let context = Arc::new(Context {
-            checks_steps: budget.checks_steps,
-            has_retries: budget.retries || plan::has_retries(setup, &[]),
+        let context = Arc::new(SearchContext {
+            checks_server_steps: budget.checks_server_steps,
+            clients_retry: budget.forces_client_retries || plan::clients_retry(setup, &[]),
             server: setup.program.clone(),
-            ..Context::default()
+            ..SearchContext::default()
         });
-        let variants = plan::variants(setup, budget.nodes, &context)?;
+        let variants = plan::variants(setup, budget.only_cluster_size, &context)?;
 
         let report = Mutex::new(WhatIfReport {
-            sizes: plan::sizes(&variants),
-            untried: plan::untried(&variants),
-            has_change: variants.iter().any(|variant| variant.unchanged.is_some()),
+            cluster_sizes: plan::cluster_sizes(&variants),
+            untried_event_kinds: plan::untried_event_kinds(&variants),
+            has_bug_or_server: variants.iter().any(|variant| variant.bug_free_run.is_some()),
             has_timer_bug: setup.injected_bugs.iter().any(|bug| bug.is_timer_bug()),
             ..WhatIfReport::default()
         });
@@ -228,8 +234,8 @@ impl WhatIf {
             Arc::new(Shared { budget, variants, report, stray_violation: Mutex::default(), context });
 
         Ok(WhatIf {
-            safety_search: Some(Box::pin(safety::search(shared.clone()))),
-            progress_search: Some(Box::pin(progress::search(shared.clone()))),
+            safety_search: Some(Box::pin(safety::search_for_violation(shared.clone()))),
+            progress_search: Some(Box::pin(progress::search_for_stuck_run(shared.clone()))),
             shared,
             steps_taken: 0,
         })
@@ -263,7 +269,7 @@ impl WhatIf {
     }
 
     fn is_over(&self) -> bool {
-        let has_failed = self.shared.context.error.get().is_some();
+        let has_failed = self.shared.context.server_error.get().is_some();
         has_failed || (self.safety_search.is_none() && self.progress_search.is_none())
     }
 
@@ -271,19 +277,19 @@ impl WhatIf {
     pub(crate) fn report(&self) -> WhatIfReport {
         let context = &self.shared.context;
         let mut report = self.shared.report().clone();
-        report.error = context.error.get().cloned();
+        report.error = context.server_error.get().cloned();
 
         // If a run had to be abandoned and no other one failed, the search must not look like a success.
-        if report.error.is_none() && self.is_over() && report.finding().is_none() {
-            report.error = context.impossible_message.get().cloned();
+        if report.error.is_none() && self.is_over() && report.failing_run_to_show().is_none() {
+            report.error = context.impossible_message_error.get().cloned();
         }
 
-        let has_responded = context.has_responded.load(Ordering::Relaxed);
-        report.is_all_delegated =
+        let has_responded = context.has_server_responded.load(Ordering::Relaxed);
+        report.has_server_delegated_all =
             has_responded && context.server.as_ref().is_some_and(|server| !server.has_handled_a_step());
-        let has_run_server = has_responded && !report.is_all_delegated;
-        if has_run_server && !context.handles_restart.load(Ordering::Relaxed) {
-            report.restart_note = self.shared.variants.first().map(plan::restart_note);
+        let has_run_server = has_responded && !report.has_server_delegated_all;
+        if has_run_server && !context.server_handles_restart.load(Ordering::Relaxed) {
+            report.no_restart_handler_note = self.shared.variants.first().map(plan::restart_note);
         }
 
         // Runs in which the server has not handled a step yet have checked nothing.

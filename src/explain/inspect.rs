@@ -1,7 +1,7 @@
 //! Looks inside a message or a node.
 //!
 //! - [`MessageReport`] has each field of a message beside the receiver's value that it is compared with, and a
-//!   [`Prediction`] of what the receiver would do.
+//!   [`DeliveryPrediction`] of what the receiver would do.
 //! - [`NodeReport`] has a node's state in two groups: on disk and in memory.
 //!
 //! Neither trusts the protocol's description. The prediction delivers the message on a copy of the cluster, and the
@@ -22,10 +22,10 @@ mod replication;
 mod two_phase_commit;
 mod value;
 
-pub(crate) use message::fields_only;
-pub use message::{FieldRow, Mark, MessageReport};
+pub(crate) use message::fields_line;
+pub use message::{CheckResult, FieldRow, MessageReport};
 pub use node::{NodeReport, Variable};
-pub use prediction::Prediction;
+pub use prediction::DeliveryPrediction;
 pub(crate) use value::ValueWriter;
 
 /// The inside of a message or of a node.

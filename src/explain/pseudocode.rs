@@ -2,7 +2,7 @@
 //!
 //! The pseudocode is data in `assets/pseudocode`, and is never executed. A [`Line`] names the rules that it stands for,
 //! so the reasons of a step tell [which lines ran](Pseudocode::trace), and it lists the injected bugs that
-//! [change](Change) it. The texts are in the message catalog under `pseudocode.<protocol>`.
+//! [change](BugChange) it. The texts are in the message catalog under `pseudocode.<protocol>`.
 
 use crate::model::{Config, Profile};
 use crate::util::source_files::is_source;
@@ -13,8 +13,8 @@ use std::sync::LazyLock;
 mod changed_checks;
 mod trace;
 
-pub(crate) use changed_checks::ChangedCheck;
-pub use trace::{Mark, StepTrace};
+pub(crate) use changed_checks::CheckChangedByBug;
+pub use trace::{ExecutedLine, StepTrace};
 
 static FILES: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/assets/pseudocode");
 
@@ -37,12 +37,15 @@ pub struct Handler {
     /// The sections of the paper.
     pub cite: String,
     /// Its events, in the words of scripts: `receive KIND`, `fire TIMER`, `request`, `read`, `restart` and so on.
-    pub on: Vec<String>,
+    #[serde(rename = "on")]
+    pub events: Vec<String>,
     /// Whether its lines also run during other events.
-    pub shared: bool,
+    #[serde(rename = "shared")]
+    pub runs_in_other_events: bool,
     /// Rules that its events record without doing anything that a line describes.
-    pub ignores: Vec<String>,
-    /// As [`Line::option`], for the whole handler.
+    #[serde(rename = "ignores")]
+    pub rules_without_line: Vec<String>,
+    /// As [`Line::required_option`], for the whole handler.
     option: String,
     /// Whether the whole handler belongs to an extension without an option, or to a case that the paper's summary
     /// omits.
@@ -60,9 +63,11 @@ pub struct Line {
     /// The rules that it stands for. It ran if a step recorded one of them, unless it names a message.
     pub rules: Vec<String>,
     /// If not empty, it ran when its handler sent this type of message. `KIND yes` needs a positive answer.
-    pub sends: String,
+    #[serde(rename = "sends")]
+    pub sent_message: String,
     /// If set, it ran when its handler answered a client.
-    pub answers: bool,
+    #[serde(rename = "answers")]
+    pub answers_client: bool,
     /// If set, it ran only if its handler's reply was granted (`true`) or refused (`false`).
     granted: Option<bool>,
     /// Whether it ends its handler. That matters for a procedure that one step may run twice.
@@ -74,29 +79,30 @@ pub struct Line {
     /// Whether it belongs to an extension without an option, or to a case that Figure 2 and its like leave out.
     rare: bool,
     /// How injected bugs change it.
-    pub changes: Vec<Change>,
+    #[serde(rename = "changes")]
+    pub bug_changes: Vec<BugChange>,
 }
 
 /// What an injected bug does to a line. It is written `-BUG`, `~BUG` or `+BUG`.
 #[derive(Debug, Deserialize)]
 #[serde(try_from = "String")]
-pub struct Change {
+pub struct BugChange {
     /// The name of the bug.
     pub bug: String,
     /// Whether the line no longer runs: `-` and `~`.
-    pub removes: bool,
+    pub removes_line: bool,
     /// Whether a new line follows it: `~` and `+`.
-    pub adds: bool,
+    pub adds_line: bool,
 }
 
-impl TryFrom<String> for Change {
+impl TryFrom<String> for BugChange {
     type Error = String;
 
-    fn try_from(text: String) -> Result<Change, String> {
+    fn try_from(text: String) -> Result<BugChange, String> {
         match text.split_at_checked(1) {
-            Some(("-", bug)) => Ok(Change { bug: bug.into(), removes: true, adds: false }),
-            Some(("~", bug)) => Ok(Change { bug: bug.into(), removes: true, adds: true }),
-            Some(("+", bug)) => Ok(Change { bug: bug.into(), removes: false, adds: true }),
+            Some(("-", bug)) => Ok(BugChange { bug: bug.into(), removes_line: true, adds_line: false }),
+            Some(("~", bug)) => Ok(BugChange { bug: bug.into(), removes_line: true, adds_line: true }),
+            Some(("+", bug)) => Ok(BugChange { bug: bug.into(), removes_line: false, adds_line: true }),
             _ => Err(format!("`{text}` does not begin with -, ~ or +")),
         }
     }
@@ -156,32 +162,32 @@ impl Pseudocode {
         format!("{}-note", self.line_key(line))
     }
 
-    /// The catalog key of the line that a change [adds](Change::adds).
-    pub fn change_key(&self, line: &Line, change: &Change) -> String {
+    /// The catalog key of the line that a change [adds](BugChange::adds_line).
+    pub fn change_key(&self, line: &Line, change: &BugChange) -> String {
         format!("{}-{}", self.line_key(line), change.bug)
     }
 }
 
 impl Handler {
     /// Whether it is part of the algorithm that a cluster with this configuration usually runs.
-    pub fn is_usual(&self, profile: &Profile, config: &Config) -> bool {
-        !self.rare && is_set(&self.option, profile, config)
+    pub fn applies_to_config(&self, profile: &Profile, config: &Config) -> bool {
+        !self.rare && is_option_set(&self.option, profile, config)
     }
 
     /// The option that it depends on, or an empty string.
-    pub fn option(&self) -> &str {
+    pub fn required_option(&self) -> &str {
         &self.option
     }
 }
 
 impl Line {
-    /// Like [`Handler::is_usual`].
-    pub fn is_usual(&self, profile: &Profile, config: &Config) -> bool {
-        !self.rare && is_set(&self.option, profile, config)
+    /// Like [`Handler::applies_to_config`].
+    pub fn applies_to_config(&self, profile: &Profile, config: &Config) -> bool {
+        !self.rare && is_option_set(&self.option, profile, config)
     }
 
     /// The option that it depends on, as `NAME` or `NAME=VALUE`, or an empty string.
-    pub fn option(&self) -> &str {
+    pub fn required_option(&self) -> &str {
         &self.option
     }
 
@@ -191,13 +197,13 @@ impl Line {
     }
 
     /// The change that the bug with this name makes to it, if any.
-    pub fn change(&self, bug: &str) -> Option<&Change> {
-        self.changes.iter().find(|change| change.bug == bug)
+    pub fn change_by_bug(&self, bug: &str) -> Option<&BugChange> {
+        self.bug_changes.iter().find(|change| change.bug == bug)
     }
 }
 
 /// Whether `NAME=VALUE` holds, or the option `NAME` differs from its default. An empty condition always holds.
-pub(crate) fn is_set(condition: &str, profile: &Profile, config: &Config) -> bool {
+pub(crate) fn is_option_set(condition: &str, profile: &Profile, config: &Config) -> bool {
     let (name, value) = condition.split_once('=').unwrap_or((condition, ""));
     let options = profile.options;
     let Some(option) = options.iter().find(|option| option.name == name) else { return true };

@@ -11,7 +11,7 @@
 //! does not show, such as a vote that was forgotten, the narrator looks at the step's [`StepContext`].
 
 use crate::catalog;
-use crate::explain::pseudocode::ChangedCheck;
+use crate::explain::pseudocode::CheckChangedByBug;
 use crate::i18n::MessageCatalog;
 use crate::model::{Clients, Command, Event, Field, NodeId, NodeSet, Request, RequestStatus, Rule, UiText};
 use crate::protocol::classify::is_rejection;
@@ -32,10 +32,10 @@ mod statement;
 
 pub(crate) use context::{StepContext, StepDescriber, has_bug_acted};
 pub(crate) use explanation::Explanation;
-pub(crate) use idle::{acknowledges_heartbeat, answers_heartbeat, belongs_to_heartbeat, is_idle};
+pub(crate) use idle::{acknowledges_heartbeat, answers_heartbeat, belongs_to_heartbeat, is_idle_heartbeat};
 pub(crate) use rank::{Impact, Rank, is_refusal};
 pub(crate) use sentence::Sentence;
-pub(crate) use statement::{Form, Statement, Weight};
+pub(crate) use statement::{SentenceLength, Statement, Weight};
 
 /// The number of requests that are searched for the client of a reply.
 const RECENT_REQUESTS: usize = 64;
@@ -44,65 +44,65 @@ const RECENT_REQUESTS: usize = 64;
 #[derive(Clone, Debug)]
 pub(crate) struct StepDescription {
     pub step: Step,
-    pub effect: Impact,
+    pub impact: Impact,
     /// The event itself.
     pub event: Statement,
     /// What the node did, in order.
     pub actions: Vec<Statement>,
     /// In Paxos, the number of acceptors that the proposal has, if this step added one.
-    pub acceptances: Option<usize>,
+    pub acceptor_count: Option<usize>,
     /// The value that this step made chosen. No rule says so, because the last acceptor does not know it.
-    pub chosen: Option<Chosen>,
+    pub newly_chosen: Option<NewlyChosenValue>,
     /// The commands that were acknowledged to clients, unless an action already says so.
-    pub replies: Vec<Command>,
+    pub acknowledged_commands: Vec<Command>,
     /// Whether an action already names all messages that were sent, and their receivers.
     names_sent_messages: bool,
 }
 
 /// A value that a majority has just accepted.
 #[derive(Clone, Debug)]
-pub(crate) struct Chosen {
+pub(crate) struct NewlyChosenValue {
     pub statement: Statement,
     /// Whether any node has decided on it.
-    pub is_known: bool,
+    pub is_learned: bool,
 }
 
 impl StepDescription {
     /// The description of a step of a run. A [`StepDescriber`] provides the context of any step in a history.
     pub fn of(context: &StepContext<'_>) -> StepDescription {
-        let mut description = StepDescription::without_run(context.step);
-        (Narrator::of(context.cluster.profile()).add_context)(&mut description, context);
+        let mut description = StepDescription::of_step_alone(context.step);
+        (Narrator::of(context.cluster_after.profile()).add_context)(&mut description, context);
         description.replace_changed_checks(context);
         event::explain_restart(&mut description, context);
         event::explain_heal(&mut description, context);
         event::explain_loss(&mut description, context);
-        description.omit_unheard_replies(context.cluster.clients());
+        description.omit_replies_to_gone_clients(context.cluster_after.clients());
         description
     }
 
     /// The description of a step that has been tried on a copy of the present cluster, which is now `after`.
     pub fn of_preview(history: &History, step: &Step, after: &dyn Simulation) -> StepDescription {
-        let earlier = history.cluster().safety();
+        let safety_before = history.cluster().safety();
         StepDescription::of(&StepContext {
             history,
-            previous: history.cursor(),
+            moment_before: history.cursor(),
             step,
-            earlier,
-            cluster: after,
+            safety_before,
+            cluster_after: after,
         })
     }
 
     /// The description as far as the step alone shows it. Its causes may cite a check that a bug has removed, so it is
     /// only for the public functions that are not given the run.
-    pub fn without_run(step: &Step) -> StepDescription {
+    pub fn of_step_alone(step: &Step) -> StepDescription {
         let mut description = StepDescription {
             step: step.clone(),
-            effect: Impact::of(step),
+            impact: Impact::of(step),
             event: event::statement(step),
             actions: Vec::new(),
-            acceptances: None,
-            chosen: None,
-            replies: step.acknowledged.iter().map(|(command, _)| command.clone()).collect(),
+            acceptor_count: None,
+            newly_chosen: None,
+            acknowledged_commands: step.acknowledged.iter().map(|(command, _)| command.clone()).collect(),
             names_sent_messages: false,
         };
         let Some((before, after)) = &step.before_and_after else { return description };
@@ -110,12 +110,12 @@ impl StepDescription {
 
         for reason in &step.reasons {
             let mut action = Statement::of_reason(reason, after.profile.name, narrator.weight(reason.rule));
-            if is_redundant(reason.rule, step) && !action.is_bug {
+            if is_redundant(reason.rule, step) && !action.is_caused_by_bug {
                 action.is_minor = true;
             }
             description.actions.push(action);
         }
-        (narrator.refine)(&mut description);
+        (narrator.refine_wording)(&mut description);
 
         // A recorded node may change without giving a reason.
         if step.reasons.is_empty() && before.up && after.up {
@@ -133,17 +133,19 @@ impl StepDescription {
 
         for action in &mut self.actions {
             let Some(rule) = action.rule else { continue };
-            let Some(check) =
-                ChangedCheck::behind(rule, context.step, context.history, context.previous, || {
-                    context.cluster.facts_without_messages()
-                })
-            else {
+            let Some(check) = CheckChangedByBug::of_rule_in_step(
+                rule,
+                context.step,
+                context.history,
+                context.moment_before,
+                || context.cluster_after.facts_without_messages(),
+            ) else {
                 continue;
             };
             action.set("name", check.bug_name());
             match check {
-                ChangedCheck::Skipped(_) => action.set_cause("account.check-skipped"),
-                ChangedCheck::Miscounted(_, sender) => {
+                CheckChangedByBug::Skipped(_) => action.set_cause("account.check-skipped"),
+                CheckChangedByBug::CountsStaleReply(_, sender) => {
                     action.set("sender", sender).set_cause("account.miscounted")
                 }
             };
@@ -165,7 +167,7 @@ impl StepDescription {
     }
 
     /// The statement that matters most, and the earliest of those that matter equally.
-    pub fn main(&self) -> &Statement {
+    pub fn main_statement(&self) -> &Statement {
         // `max_by_key` returns the last among equals.
         let latest_first = self.statements().into_iter().rev();
         latest_first.max_by_key(|statement| statement.weight).unwrap_or(&self.event)
@@ -178,8 +180,8 @@ impl StepDescription {
 
     /// The [summary](Self::summary) before it is translated.
     pub fn summary_sentence(&self) -> Sentence {
-        let main = self.main();
-        let mut outcome = main.outcome(Form::Brief);
+        let main = self.main_statement();
+        let mut outcome = main.outcome(SentenceLength::Brief);
         if self.has_reply_to(main) && outcome.can_take_addition() {
             outcome.mention_reply();
         }
@@ -190,62 +192,64 @@ impl StepDescription {
     fn has_reply_to(&self, statement: &Statement) -> bool {
         // A slot that closes a gap also lets the clients of later slots be answered, which does not count.
         if statement.optional("slot").is_truthy() {
-            self.replies.iter().any(|command| *statement.optional("value") == command.into())
+            self.acknowledged_commands.iter().any(|command| *statement.optional("value") == command.into())
         } else {
-            !self.replies.is_empty()
+            !self.acknowledged_commands.is_empty()
         }
     }
 
     /// Every change that the step made, or else its summary.
     #[cfg(feature = "screen")]
-    pub fn changes(&self, catalog: &MessageCatalog) -> String {
+    pub fn describe_changes(&self, catalog: &MessageCatalog) -> String {
         let mut statements = self.statements();
         statements.retain(|statement| statement.weight >= Weight::Change);
         if statements.len() < 2 {
             return self.summary(catalog);
         }
-        catalog
-            .join_sentences(statements.iter().map(|statement| statement.outcome(Form::Short).render(catalog)))
+        catalog.join_sentences(
+            statements.iter().map(|statement| statement.outcome(SentenceLength::Short).render(catalog)),
+        )
     }
 
     /// The event with its message. A restart is left out if one of the actions already reports it.
     pub fn event_in_full(&self, catalog: &MessageCatalog) -> Option<String> {
-        let is_reported =
-            matches!(self.step.event, Event::Restart(_)) && self.actions.iter().any(|action| !action.is_bug);
+        let is_reported = matches!(self.step.event, Event::Restart(_))
+            && self.actions.iter().any(|action| !action.is_caused_by_bug);
         if is_reported { None } else { Some(event::describe(&self.step, catalog)) }
     }
 
     /// The lines that the step adds to the history: its changes, its replies to clients, and its violations.
-    pub fn log_lines(&self) -> Vec<Sentence> {
+    pub fn history_lines(&self) -> Vec<Sentence> {
         let mut statements = self.statements();
         statements.retain(|statement| statement.weight >= Weight::Change);
         let mut lines: Vec<Sentence> =
-            statements.iter().map(|statement| statement.outcome(Form::Short)).collect();
+            statements.iter().map(|statement| statement.outcome(SentenceLength::Short)).collect();
 
         // A request has a line of its own unless the node's first action names its command.
         if event::is_request(&self.step.event) && !self.actions.is_empty() {
             let is_named =
                 lines.first().is_some_and(|line| line.names_command(self.event.optional("command")));
             if !is_named {
-                lines.insert(0, self.event.outcome(Form::Short));
+                lines.insert(0, self.event.outcome(SentenceLength::Short));
             }
         }
 
         self.add_replies(&mut lines);
         for violation in &self.step.violations {
-            let text = UiText::plain("account.violates.short").with("kind", event::guarantee(violation));
+            let text =
+                UiText::plain("account.violates.short").with("kind", event::guarantee_name_key(violation));
             lines.push(Sentence::clause_of(text, Weight::Bug));
         }
         lines
     }
 
     /// The step's most important outcome in its short form. It does not mention a bug or a violation.
-    pub fn result(&self) -> Sentence {
-        if let Some(chosen) = self.chosen.as_ref().filter(|_| !self.step.breaks_rule()) {
-            return chosen.statement.outcome(Form::Short);
+    pub fn short_outcome(&self) -> Sentence {
+        if let Some(chosen) = self.newly_chosen.as_ref().filter(|_| !self.step.breaks_rule()) {
+            return chosen.statement.outcome(SentenceLength::Short);
         }
 
-        let mut lines = self.log_lines();
+        let mut lines = self.history_lines();
         lines.truncate(lines.len() - self.step.violations.len());
         // What a node has achieved says more than the reply that follows from it.
         let weightiest = lines.iter().map(|line| line.weight).max();
@@ -253,27 +257,27 @@ impl StepDescription {
         let line =
             if weightiest >= Some(Weight::Success) { candidates.next() } else { candidates.next_back() };
 
-        let mut result = line.unwrap_or_else(|| self.main().outcome(Form::Short));
-        result.omit_bug();
+        let mut result = line.unwrap_or_else(|| self.main_statement().outcome(SentenceLength::Short));
+        result.remove_bug_remark();
         result
     }
 
     /// Other true sentences, by which a result about several nodes can include this step's node. The first two say the
     /// main statement: in its short form, and with less detail.
-    pub fn other_results(&self) -> Vec<Sentence> {
-        let main = self.main();
-        let general = main.part("general").unwrap_or_else(|| main.outcome(Form::Full));
-        let short_forms = self.main_actions().map(|action| action.outcome(Form::Short));
-        [main.outcome(Form::Short), general]
+    pub fn alternative_outcomes(&self) -> Vec<Sentence> {
+        let main = self.main_statement();
+        let general = main.part("general").unwrap_or_else(|| main.outcome(SentenceLength::Full));
+        let short_forms = self.main_actions().map(|action| action.outcome(SentenceLength::Short));
+        [main.outcome(SentenceLength::Short), general]
             .into_iter()
             .chain(short_forms)
-            .map(Sentence::without_addition)
+            .map(Sentence::without_remark)
             .collect()
     }
 
     /// Adds the replies to the lines of the history. A single one joins the last line if that names its command.
     fn add_replies(&self, lines: &mut Vec<Sentence>) {
-        if let ([command], Some(last)) = (&self.replies[..], lines.last_mut())
+        if let ([command], Some(last)) = (&self.acknowledged_commands[..], lines.last_mut())
             && last.can_take_addition()
             && last.names_command(&command.into())
         {
@@ -283,7 +287,7 @@ impl StepDescription {
 
         let reply_key =
             if self.decides_one_value() { "account.replies.chosen" } else { "account.replies.short" };
-        for command in &self.replies {
+        for command in &self.acknowledged_commands {
             let text = UiText::plain(reply_key).with("command", command);
             lines.push(Sentence::clause_of(text.with("node", self.step.node), Weight::Success));
         }
@@ -296,18 +300,18 @@ impl StepDescription {
     }
 
     /// Leaves out the replies that no client received, because it had given up. `clients` may be of any later step.
-    pub fn omit_unheard_replies(&mut self, clients: &Clients) {
+    pub fn omit_replies_to_gone_clients(&mut self, clients: &Clients) {
         // The one decided value is the reply to any request, whatever it asked for.
         let answers_any = self.decides_one_value();
         let step = &self.step;
-        self.replies.retain(|command| {
+        self.acknowledged_commands.retain(|command| {
             !is_unheard(|request| answers_any || request.command == *command, step, clients)
         });
     }
 
     /// The sentences of every action, also of the minor ones, with the rule that each follows.
-    pub fn in_full(&self, catalog: &MessageCatalog) -> Vec<(String, Option<&'static Rule>)> {
-        let chosen = self.chosen.as_ref().map(|chosen| &chosen.statement);
+    pub fn sentences_with_rules(&self, catalog: &MessageCatalog) -> Vec<(String, Option<&'static Rule>)> {
+        let chosen = self.newly_chosen.as_ref().map(|chosen| &chosen.statement);
 
         let mut paragraphs = Vec::new();
         for statement in self.actions.iter().chain(chosen) {
@@ -319,19 +323,24 @@ impl StepDescription {
 
     /// The event and every action, without the sources of the rules.
     pub fn paragraph(&self, catalog: &MessageCatalog) -> String {
-        let actions = self.in_full(catalog).into_iter().map(|(text, _)| text);
+        let actions = self.sentences_with_rules(catalog).into_iter().map(|(text, _)| text);
         catalog.join_sentences(self.event_in_full(catalog).into_iter().chain(actions))
     }
 
     /// The messages that the node sent, unless an action names them.
-    pub fn sent(&self, catalog: &MessageCatalog) -> Option<String> {
-        if self.names_sent_messages { None } else { event::sent(&self.step, catalog) }
+    pub fn describe_sent_messages(&self, catalog: &MessageCatalog) -> Option<String> {
+        if self.names_sent_messages { None } else { event::describe_sent_messages(&self.step, catalog) }
     }
 
     /// The Paxos acceptor whose promise has just reported another value than was proposed, too late to count.
     #[cfg(feature = "screen")]
-    pub fn late_reporter(&self) -> Option<NodeId> {
-        self.actions.iter().find(|action| narrator::is_late_report(action))?.nodes("from").iter().next()
+    pub fn late_promise_sender(&self) -> Option<NodeId> {
+        self.actions
+            .iter()
+            .find(|action| narrator::is_about_late_promise(action))?
+            .nodes("from")
+            .iter()
+            .next()
     }
 
     /// Whether a rule of the step's protocol is one that sets this field.
@@ -339,7 +348,7 @@ impl StepDescription {
         self.step
             .before_and_after
             .as_ref()
-            .is_some_and(|(_, after)| Narrator::of(after.profile).sets(rule, field))
+            .is_some_and(|(_, after)| Narrator::of(after.profile).rule_sets_field(rule, field))
     }
 
     /// Whether a learner is unlikely to expect a rule of the step's protocol.
@@ -410,12 +419,12 @@ pub(crate) fn is_noticeable(step: &Step) -> bool {
     // Bookkeeping counts only if it has changed the node's state.
     let has_changed =
         step.before_and_after.as_ref().is_some_and(|(before, after)| !before.has_same_state(after));
-    let min_weight = if has_changed { Weight::Tally } else { Weight::Change };
+    let min_weight = if has_changed { Weight::Bookkeeping } else { Weight::Change };
 
     !step.is_correct()
         || !step.acknowledged.is_empty()
         || receives_rejection
-        || StepDescription::without_run(step).main_actions().any(|action| action.weight >= min_weight)
+        || StepDescription::of_step_alone(step).main_actions().any(|action| action.weight >= min_weight)
 }
 
 /// Whether the client of such a request had given up on the node that replies to it in this step.

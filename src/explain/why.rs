@@ -95,13 +95,13 @@ impl WhyAnswer {
     }
 
     /// Appends a sentence.
-    pub fn and(mut self, text: UiText) -> WhyAnswer {
+    pub fn with_sentence(mut self, text: UiText) -> WhyAnswer {
         self.add_sentence(text);
         self
     }
 
     /// Appends the sentences and evidence of another answer.
-    pub fn with(mut self, other: WhyAnswer) -> WhyAnswer {
+    pub fn followed_by(mut self, other: WhyAnswer) -> WhyAnswer {
         self.add_sentences(other.sentences);
         self.with_evidence_from(other.evidence_steps)
     }

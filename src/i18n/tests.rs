@@ -3,7 +3,7 @@
 use super::template::{self, Format};
 use super::{Language, MessageCatalog, language};
 use crate::model::{Command, Datum, NodeId, NodeSet, UiText};
-use crate::teaching::lesson::markup::plain;
+use crate::teaching::lesson::markup::plain_lines;
 use crate::teaching::lesson::{Page, Runner, check, library};
 use std::collections::BTreeSet;
 use toml::{Table, Value};
@@ -185,12 +185,12 @@ fn a_lesson_in_a_third_language_passes_the_check_and_shows_only_that_language() 
 
     let mut runner = Runner::new(lesson, third).unwrap();
     let mut paragraphs_seen = 0;
-    for task in 0..runner.position().tasks {
+    for task in 0..runner.position().task_count {
         runner.go_to(task);
         while runner.position().task == task && runner.position().page != Page::End {
             let text = runner.text();
 
-            let lines: Vec<String> = text.iter().map(|part| plain(&part.blocks).join("\n")).collect();
+            let lines: Vec<String> = text.iter().map(|part| plain_lines(&part.blocks).join("\n")).collect();
             assert!(lines.iter().all(|line| line.contains('⟦') && line.ends_with('⟧')), "{lines:?}");
             paragraphs_seen += lines.len();
 

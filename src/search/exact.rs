@@ -14,7 +14,7 @@
 //! | Judges a running cluster | `raft` | `paxos` |
 //! | Builds a run that shows a verdict | `raft_run` | `paxos_run` |
 //!
-//! `fate` applies the verdicts to the requests of clients. `occurrence` asks about the past instead: whether any run
+//! `fate` applies the verdicts to the requests of clients. `reachability` asks about the past instead: whether any run
 //! leads to a given state. For Raft, `raft_plan` plans such a run and `raft_script` writes it.
 
 use crate::model::{Ballot, BrokenAssumption, Command, Datum, Event, Facts, NodeId, NodeSet};
@@ -30,7 +30,6 @@ pub(crate) mod fate;
 mod log_search;
 mod log_tree;
 pub mod logs;
-pub(crate) mod occurrence;
 mod origin;
 mod paxos;
 mod paxos_run;
@@ -41,10 +40,11 @@ mod raft_run;
 pub(crate) mod raft_script;
 mod raft_senders;
 mod raft_state;
+pub(crate) mod reachability;
 mod winners;
 
 pub(crate) use crate::protocol::multi_paxos::NO_OP;
-pub(crate) use winners::Move;
+pub(crate) use winners::LogChange;
 
 /// A value in Paxos: a client's command, or `None` for the no-op of Multi-Paxos.
 pub type Value = Option<Command>;
@@ -76,36 +76,36 @@ pub struct ValueVerdict {
     /// The value, or `None` for any command that has no verdict of its own.
     pub value: Option<Value>,
     /// What can become of it.
-    pub verdict: acceptors::ValueStatus,
-    pub(crate) grounds: Grounds,
+    pub status: acceptors::ValueStatus,
+    pub(crate) reason: VerdictReason,
 }
 
 /// Why a value has its verdict.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Grounds {
+pub(crate) enum VerdictReason {
     /// These acceptors accepted it with this ballot.
     Accepted(Ballot, NodeSet),
     /// The initial state marks it as chosen.
-    Marked,
+    MarkedChosenAtStart,
     /// It is the highest proposal among this majority.
-    Adopted(Ballot, NodeSet),
+    HighestInMajority(Ballot, NodeSet),
     /// These acceptors, a majority, have accepted nothing.
-    Open(NodeSet),
+    EmptyMajority(NodeSet),
     /// It depends on a ballot that has already begun.
-    InProgress,
+    BallotInProgress,
     /// This other value is chosen.
     OtherChosen(Value),
     /// Every majority forces another value on a proposer.
-    Outvoted,
+    EveryMajorityForcesOther,
 }
 
 /// The verdict of every entry or value in a state.
 #[derive(Clone, Debug)]
 pub struct ExactOutlook {
     /// The state.
-    pub from: Arc<dyn Simulation>,
+    pub cluster: Arc<dyn Simulation>,
     /// The verdicts, in the order of the log.
-    pub findings: Vec<ItemVerdict>,
+    pub verdicts: Vec<ItemVerdict>,
 }
 
 /// Why a state has no exact outlook.
@@ -150,18 +150,18 @@ impl ExactOutlook {
             None => {}
         }
 
-        let findings = if is_raft {
+        let verdicts = if is_raft {
             raft::verdicts(&facts)?.into_iter().map(ItemVerdict::Entry).collect()
         } else {
             paxos::verdicts(sim, &facts)?.into_iter().map(ItemVerdict::Value).collect()
         };
-        Ok(ExactOutlook { from: sim.fork().into(), findings })
+        Ok(ExactOutlook { cluster: sim.fork().into(), verdicts })
     }
 
     /// Whether a node has committed an entry that can still be lost, as it may have in a given state.
     pub(crate) fn has_unsafe_commit(&self) -> bool {
-        let facts = self.from.facts();
-        self.findings.iter().any(|finding| match finding {
+        let facts = self.cluster.facts();
+        self.verdicts.iter().any(|finding| match finding {
             ItemVerdict::Entry(entry) => raft::unsafe_commit(&facts, std::slice::from_ref(entry)).is_some(),
             ItemVerdict::Value(_) => false,
         })
@@ -169,20 +169,20 @@ impl ExactOutlook {
 
     /// A run that removes an entry from every log, or that chooses a possible value. It has been tried on a copy of the
     /// cluster. Losing an entry may need `batch=1`, so that a leader can stop after any prefix of its log.
-    pub fn run(&self, finding: &ItemVerdict) -> Option<Vec<Event>> {
+    pub fn witness_run(&self, finding: &ItemVerdict) -> Option<Vec<Event>> {
         match finding {
-            ItemVerdict::Entry(entry) => raft_run::lose(&*self.from, entry),
-            ItemVerdict::Value(value) => paxos::run_choosing(&*self.from, value),
+            ItemVerdict::Entry(entry) => raft_run::lose(&*self.cluster, entry),
+            ItemVerdict::Value(value) => paxos::run_choosing(&*self.cluster, value),
         }
     }
 }
 
 impl ItemVerdict {
     /// Whether there is a run to play: the entry is not safe, or the value is possible.
-    pub fn has_run(&self) -> bool {
+    pub fn has_witness_run(&self) -> bool {
         match self {
-            ItemVerdict::Entry(entry) => entry.verdict != logs::EntryStatus::Safe,
-            ItemVerdict::Value(value) => value.verdict == acceptors::ValueStatus::Possible,
+            ItemVerdict::Entry(entry) => entry.status != logs::EntryStatus::Safe,
+            ItemVerdict::Value(value) => value.status == acceptors::ValueStatus::Possible,
         }
     }
 }

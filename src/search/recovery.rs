@@ -24,7 +24,7 @@ pub(crate) mod way_out;
 
 /// An exchange is cut off after this many deliveries in a row that change no node.
 const MAX_IDLE_DELIVERIES: u8 = 4;
-/// The maximum number of deliveries in [`settle`], in case the nodes keep changing.
+/// The maximum number of deliveries in [`deliver_until_quiet`], in case the nodes keep changing.
 const MAX_DELIVERIES: usize = 400;
 /// Each node may time out this often in a row. It needs one timeout to learn the others' term, and one to exceed it.
 const TIMEOUTS_PER_TURN: usize = 3;
@@ -43,7 +43,7 @@ pub enum Outcome {
 }
 
 /// Loses the messages in flight, and tries to complete a request on all nodes that are up.
-pub async fn after_outage(run: &mut Run) -> Outcome {
+pub async fn recover_after_outage(run: &mut Run) -> Outcome {
     let up = run.up_nodes();
     if run.is_violated() || !has_quorum(run, up) {
         return Outcome::Undecided;
@@ -54,12 +54,12 @@ pub async fn after_outage(run: &mut Run) -> Outcome {
 
     // A membership change that was under way may have left no majority up.
     let is_excused = outcome != Outcome::Completed && !has_quorum(run, up);
-    if run.is_violated() || !run.is_valid || is_excused { Outcome::Undecided } else { outcome }
+    if run.is_violated() || !run.has_valid_responses || is_excused { Outcome::Undecided } else { outcome }
 }
 
 /// Tries to complete a request on a group of connected nodes.
 pub async fn recover(run: &mut Run, group: NodeSet) -> Outcome {
-    settle(run).await;
+    deliver_until_quiet(run).await;
 
     let mut recovery = Recovery { run, group, requests: Vec::new() };
     match recovery.run.family {
@@ -101,15 +101,15 @@ fn most_up_to_date<'a>(rafts: impl Iterator<Item = &'a Raft>) -> Option<&'a Raft
 /// is not behind their own.
 ///
 /// Faulty nodes may answer each other forever, so messages are lost once an exchange has stopped changing any node.
-pub async fn settle(run: &mut Run) -> NodeSet {
+pub async fn deliver_until_quiet(run: &mut Run) -> NodeSet {
     let mut heard_leader = NodeSet::default();
     let mut deliveries = 0;
 
     // The list of messages grows while they are delivered.
     let mut index = 0;
     while let Some(&message) = run.messages.get(index) {
-        let goes_in_circles = message.idle_deliveries >= MAX_IDLE_DELIVERIES;
-        if message.is_fresh && !goes_in_circles && deliveries < MAX_DELIVERIES {
+        let goes_in_circles = message.preceding_idle_deliveries >= MAX_IDLE_DELIVERIES;
+        if message.is_in_flight && !goes_in_circles && deliveries < MAX_DELIVERIES {
             let is_delivered = deliver_and_count_idle(run, index).await;
             if is_delivered {
                 deliveries += 1;
@@ -120,7 +120,7 @@ pub async fn settle(run: &mut Run) -> NodeSet {
         }
 
         // A message that has not arrived by now is lost.
-        run.messages[index].is_fresh = false;
+        run.messages[index].is_in_flight = false;
         index += 1;
     }
     heard_leader
@@ -145,7 +145,7 @@ async fn deliver_and_count_idle(run: &mut Run, index: usize) -> bool {
     let has_replies = run.messages.len() > first_reply;
     if has_replies && receiver_before.has_same_state(run.node(message.to)) {
         for reply in &mut run.messages[first_reply..] {
-            reply.idle_deliveries = message.idle_deliveries + 1;
+            reply.preceding_idle_deliveries = message.preceding_idle_deliveries + 1;
         }
     }
     true
@@ -165,21 +165,21 @@ impl Recovery<'_> {
     async fn send_request(&mut self, node: NodeId) {
         let command = match self.run.family {
             Family::Paxos => paxos_value(self.run.sim.clients().len() as usize),
-            Family::TwoPhaseCommit => self.run.transfer_command(TRANSFER_AMOUNT),
+            Family::TwoPhaseCommit => self.run.money_transfer_command(TRANSFER_AMOUNT),
             Family::Raft | Family::MultiPaxos | Family::PrimaryBackup | Family::Leaderless => {
                 self.run.unused_write(KEY, 1..)
             }
         };
         self.requests.push(command.clone());
         self.run.apply(Event::Request(node, command)).await;
-        settle(self.run).await;
+        deliver_until_quiet(self.run).await;
     }
 
     /// Lets a node time out, and delivers all messages that follow. Returns whether a timer fired.
     async fn time_out(&mut self, node: NodeId) -> bool {
         let Some(timer) = self.run.timeout_timer(node) else { return false };
         let has_fired = self.run.fire(node, timer).await;
-        settle(self.run).await;
+        deliver_until_quiet(self.run).await;
         has_fired
     }
 

@@ -2,10 +2,10 @@
 //!
 //! A [`Round`] asks several [`Case`]s. A case is a state of a random run (`random_runs`), just before an event at a
 //! node. Its question comes from the tables in `questions`, which list the traps for each rule and the answers with
-//! their conditions, exactly one of which holds. [`Case::answer`] applies the learner's answer by injecting a bug, and
-//! searches for a [`Consequence`]. If the answer is harmless, [`elsewhere()`] finds a case in which the same mistake
-//! does harm. In a [`NightShift`], one cluster keeps running with every answer, right or wrong. In `sabotage`, the
-//! learner looks for the answer that does harm.
+//! their conditions, exactly one of which holds. [`Case::consequence_of_answer`] applies the learner's answer by
+//! injecting a bug, and searches for a [`Consequence`]. If the answer is harmless, [`other_case_with_harm()`] finds a
+//! case in which the same mistake does harm. In a [`NightShift`], one cluster keeps running with every answer, right or
+//! wrong. In `sabotage`, the learner looks for the answer that does harm.
 //!
 //! A [`Question`] is either a case or a [`ClusterQuestion`], which is about all nodes or a history of clients.
 //!
@@ -18,13 +18,13 @@
 //! let case = round.case();
 //! assert!(case.answers().count() >= 3);
 //! let right = round.question().correct_index();
-//! assert!(matches!(case.answer(right), Consequence::Right));
+//! assert!(matches!(case.consequence_of_answer(right), Consequence::AnswerIsCorrect));
 //! round.record_answer(true);
 //! ```
 
 mod case;
 mod consequence;
-mod givens;
+mod given_state;
 mod harmful_cases;
 mod mastery;
 mod night_shift;
@@ -45,16 +45,16 @@ mod wrong_answer;
 pub use case::PracticeCase as Case;
 pub use consequence::{Consequence, ExampleRun};
 #[cfg(feature = "screen")]
-pub(crate) use givens::Givens;
-pub use harmful_cases::{Aftermath, elsewhere};
+pub(crate) use given_state::GivenState;
+pub use harmful_cases::{WrongAnswerOutcome, other_case_with_harm};
 pub use mastery::{Mastery, MasteryByRule};
-pub use night_shift::{NightShift, SHIFT_LENGTH};
-pub use pool::Pool;
+pub use night_shift::{MESSAGES_PER_SHIFT, NightShift};
+pub use pool::CasePool;
 pub use question::Question;
 pub use questions::cluster::ClusterQuestion;
-pub use questions::{PracticeRule as Rule, all_rules, rule, rules};
+pub use questions::{PracticeRule as Rule, all_rules, one_node_rule, one_node_rules};
 pub(crate) use random_walk::{ObservedStep, walk, walk_session};
-pub use round::{AskedCase, CASES, PracticeRound as Round};
+pub use round::{AskedCase, PracticeRound as Round, QUESTIONS_PER_ROUND};
 #[cfg(feature = "screen")]
 pub(crate) use sabotage::{SABOTAGE_CASES, Sabotage};
 

@@ -21,21 +21,21 @@ pub enum UiCommand {
     /// Save the progress as a file.
     ExportProgress,
     /// Offer a link to the current screen.
-    Share,
+    ShareLink,
     /// Close everything, and show the main list of the home screen.
     Home,
     /// Act like this key. A text that names a key can be clicked.
-    Press(KeyCode),
+    PressKey(KeyCode),
     /// Open or close the help.
     Help,
     /// Show the page of the help with this index.
-    HelpPage(usize),
+    ShowHelpPage(usize),
     /// Switch to the next language.
-    Language,
+    NextLanguage,
     /// Switch the level of detail.
     ToggleDetail,
     /// Switch to the next theme.
-    Theme,
+    NextTheme,
     SetTheme(ThemeName),
     /// Let the program have the mouse, or give it back to the terminal.
     ToggleMouse,
@@ -46,11 +46,11 @@ pub enum UiCommand {
     /// Select the item or the option with this index.
     SelectIndex(usize),
     /// Open the menu item with this index, as its digit or a click does. In practice, a digit answers.
-    Choose(usize),
+    OpenIndex(usize),
     /// Open the selected item.
-    Open,
+    OpenSelected,
     /// Start typing a search on the home screen.
-    Find,
+    StartSearch,
     /// Scroll to the rest of the text.
     ScrollDown,
     /// Continue to the next beat, page or task. For a question, submit the answer.
@@ -64,17 +64,17 @@ pub enum UiCommand {
     /// Deliver the selected message and the others of its phase.
     DeliverPhase,
     /// Acknowledge a move for which the lab would have asked for `enter`.
-    Confirm,
+    AcknowledgeMove,
     /// Take back the learner's last move in a lesson.
-    StepBack,
+    UndoLastMove,
     /// Take back all moves of the learner's last key.
-    Undo,
+    UndoLastKey,
     /// Show or hide the inside of the selected message or node.
-    Inspect,
+    ToggleInspector,
     /// Start the exercise over.
-    Rewind,
+    RestartExercise,
     /// Open the lesson's exam question.
-    Exam,
+    OpenExam,
     /// Go back to the previous beat or page, or to the menu that has opened this one.
     Back,
     SkipPage,
@@ -87,13 +87,13 @@ pub enum UiCommand {
     /// Explain the last event, and then earlier ones.
     Why,
     /// Show or hide the fields of the messages that a question is about.
-    Fields,
+    ToggleMessageFields,
     /// Play the animation again.
-    Replay,
+    ReplayAnimation,
     /// Turn the pages of the lesson automatically.
-    Play,
+    AutoplayLesson,
     /// Open the lab: from a lesson with the run that is shown, and from the home screen with a prompt.
-    Lab,
+    OpenLab,
     /// Open the lab from the first page of a mission, and press this key there.
     PressInLab(KeyCode),
     /// Continue to the next lesson, or to the next question of a test.
@@ -101,7 +101,7 @@ pub enum UiCommand {
     /// Close everything, and open the lesson with this id.
     OpenLesson(&'static str),
     /// Watch what goes wrong without the lesson's rule.
-    BreakRule,
+    WatchRuleBroken,
     /// Go from a lesson to Raft beside Multi-Paxos.
     CompareProtocols,
     /// Practice what the lesson has taught.
@@ -121,44 +121,49 @@ pub enum LabCommand {
     /// Do nothing, and show this reason.
     Refuse(UiText),
     /// Deliver a message, even one that is held, or fire a timer.
-    Trigger(Target),
+    DeliverOrFire(Target),
     /// Leave a solved exercise or mission for the next page of its lesson.
-    Continue,
+    ContinueLesson,
     NextPhase,
     PreviousPhase,
     /// Go back to before the last key that changed the run.
     Undo,
     /// Go to the branch that was shown before this one.
-    OtherBranch,
+    PreviousBranch,
     /// Play faster or slower, by this many levels.
-    Speed(isize),
+    ChangeSpeed {
+        levels: isize,
+    },
     /// Switch on or off the client that keeps writing during playback.
-    ToggleWrites,
+    ToggleAutomaticWrites,
     StartOver,
     /// Show a hint for the mission's current goal.
     GoalHint,
     /// Do what that hint offers.
-    AcceptOffer,
+    AcceptHintedMove,
     /// Go back to the start of the mission.
     RewindMission,
     /// Go to the start of the run.
-    Rewind,
+    RewindToStart,
     /// Begin a run with a prepared situation.
-    Situation(&'static Situation),
+    OpenSituation(&'static Situation),
     /// Ask what a client should send.
-    Request,
+    PromptForRequest,
     /// Inject a bug or undo it, and show its line in the pseudocode.
     ToggleBug(&'static InjectedBug),
     /// Inject a bug, or with `false` fix it, and show the cluster.
-    TryBug(&'static InjectedBug, bool),
+    SetBug {
+        bug: &'static InjectedBug,
+        is_injected: bool,
+    },
     /// Play the story of a featured bug.
-    WatchBug(&'static InjectedBug),
+    PlayBugStory(&'static InjectedBug),
     /// Open a new lab of the protocol with this name, with the menu of its featured bugs.
-    BreakRuleOf(&'static str),
+    OpenBugMenuOf(&'static str),
     /// Run to the next important change.
-    RunToChange,
+    RunToImportantChange,
     /// Run event by event, or stop.
-    Play,
+    TogglePlayback,
     /// Select the next or previous item in the focused pane, or scroll it.
     MoveSelection(isize),
     /// Select something in a pane, and focus it.
@@ -178,29 +183,32 @@ pub enum LabCommand {
     /// Extend the open pane over the map, or shrink it again.
     Zoom,
     /// Open a prompt with this prefix and this initial text.
-    Prompt(String, String),
+    OpenPrompt {
+        prefix: String,
+        text: String,
+    },
     Menu(MenuKind),
     /// Open the link matrix.
-    Links,
+    OpenLinkMatrix,
     /// Ask for the groups of a partition.
-    Groups,
+    OpenPartitionEditor,
     /// Open the link matrix, and act there.
-    InMatrix(Box<LabCommand>),
+    InLinkMatrix(Box<LabCommand>),
     Link(LinkChoice),
     /// Open the form for the logs of a run.
-    Logs,
+    OpenLogForm,
     Form(FormChoice),
     Algorithm(AlgorithmCommand),
     /// Copy the selection, or the run.
     Copy,
     /// Save the trail as an SVG file.
-    SavePhases,
+    SaveTrailAsSvg,
     /// Play the run that the search has found.
-    PlayFound,
+    PlayFoundRun,
     /// Play a run in which the injected bugs fail, or the next part of its story.
-    Watch,
+    AdvanceBugStory,
     /// Play a run that leads to the selected row of the outlook.
-    PlayProspect,
+    PlaySelectedOutcome,
     Explanation(ExplanationCommand),
     /// Show another run beside this one, or stop doing so.
     Compare(Option<OtherRun>),
@@ -224,13 +232,13 @@ pub enum MenuKind {
     Options,
     Network,
     /// Watch or inject one of the featured bugs.
-    BreakRule,
+    FeaturedBugs,
     /// Search all bugs by name or description.
     FindBug,
     /// Inject a bug into the selected line of the pseudocode.
     LineBugs,
     /// Choose the leader that a node names when its timer fires.
-    Leader,
+    LeaderToName,
     Compare,
     /// Search for a bug to compare with.
     CompareBug,
@@ -240,7 +248,7 @@ pub enum MenuKind {
     /// Choose the protocol of a new run.
     Protocol,
     /// Choose the number of nodes of a new run.
-    Size,
+    ClusterSize,
 }
 
 /// A choice in the link matrix. Nodes are zero-based indexes.
@@ -249,20 +257,20 @@ pub enum LinkChoice {
     /// Select the link between two nodes.
     Link { from: usize, to: usize },
     /// Divide the nodes into groups, or go back to the matrix.
-    Groups,
+    TogglePartitionEditor,
     /// Move this node on to the next group.
-    Group(usize),
+    MoveToNextGroup { node: usize },
     /// Move this node to the other of two groups.
-    Side(usize),
+    MoveToOtherSide { node: usize },
 }
 
 /// A choice in the log form. Nodes are zero-based indexes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FormChoice {
     /// Select the cell in this row and column.
-    Cell(usize, usize),
+    Cell { row: usize, column: usize },
     /// Add this many nodes, or remove some if the number is negative.
-    Resize(isize),
+    AddNodes { count: isize },
     /// Begin a run from the state in the form.
     Start,
 }

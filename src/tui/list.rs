@@ -10,7 +10,7 @@ const PAGE_ITEMS: isize = 8;
 
 /// What a key does in a list in which `j` and `k` are free.
 pub(crate) fn binding(code: KeyCode) -> Option<Binding> {
-    bind("keys.choose", UiCommand::MoveSelection(step_of(code)?))
+    bind("keys.choose", UiCommand::MoveSelection(selection_delta(code)?))
 }
 
 /// What a key does with Ctrl in a list whose letters are typed into a filter.
@@ -23,16 +23,16 @@ pub(crate) fn binding_with_control(code: KeyCode) -> Option<Binding> {
 }
 
 /// How far a key moves the selection down.
-pub(crate) fn step_of(code: KeyCode) -> Option<isize> {
+pub(crate) fn selection_delta(code: KeyCode) -> Option<isize> {
     match code {
         KeyCode::Up | KeyCode::Char('k') => Some(-1),
         KeyCode::Down | KeyCode::Char('j') => Some(1),
-        _ => jump_of(code),
+        _ => page_jump_delta(code),
     }
 }
 
-/// Like [`step_of`], but only for the keys that skip items.
-pub(crate) fn jump_of(code: KeyCode) -> Option<isize> {
+/// Like [`selection_delta`], but only for the keys that skip items.
+pub(crate) fn page_jump_delta(code: KeyCode) -> Option<isize> {
     match code {
         KeyCode::Home => Some(-isize::MAX),
         KeyCode::End => Some(isize::MAX),
@@ -59,19 +59,19 @@ pub(crate) fn step_wrapping(index: usize, by: isize, count: usize) -> usize {
 }
 
 /// The first selection in a list that has none. The move starts above the first item.
-pub(crate) fn step_into(by: isize, count: usize) -> usize {
+pub(crate) fn first_selection(by: isize, count: usize) -> usize {
     step_clamped(0, by.saturating_sub(1), count)
 }
 
 /// Orders pending events as they are drawn: messages that can share a row follow the first of them. Among those, the
 /// minor ones stay together, because they share a row even where the others have one each.
-pub(crate) fn by_row<'a, T>(
+pub(crate) fn sorted_as_drawn<'a, T>(
     events: Vec<T>,
     message_of: impl Fn(&T) -> Option<&'a ShownMessage>,
     is_minor: impl Fn(&ShownMessage) -> bool,
 ) -> Vec<T> {
     let messages: Vec<Option<&ShownMessage>> = events.iter().map(message_of).collect();
-    let fates: Vec<_> = messages.iter().flatten().map(|message| (*message, message.arrives)).collect();
+    let fates: Vec<_> = messages.iter().flatten().map(|message| (*message, message.can_arrive)).collect();
     let mut likenesses = grouping::of_messages(&fates).into_iter();
 
     // A row is where its first event is.
@@ -79,7 +79,8 @@ pub(crate) fn by_row<'a, T>(
     let mut first_minor_positions = vec![None; fates.len()];
     let mut placed = Vec::with_capacity(events.len());
     for (position, event) in events.into_iter().enumerate() {
-        let row = messages[position].and_then(|_| likenesses.next()).map(|grouping_key| grouping_key.row);
+        let row =
+            messages[position].and_then(|_| likenesses.next()).map(|grouping_key| grouping_key.row_class);
         let minor_row = row.filter(|_| messages[position].is_some_and(&is_minor));
 
         let place = row.map_or(position, |row| *first_positions[row].get_or_insert(position));

@@ -1,16 +1,16 @@
 //! The state of the practice screen: the current round, night shift or sabotage, and the consequence of the last
 //! answer. The submodule `text` puts this state into words.
 //!
-//! A *case* is one question about what a node should do with a message. The [`Aftermath`] of a wrong answer is what it
-//! leads to: in the case that was asked or, if it does no harm there, `elsewhere`, in a similar case.
+//! A *case* is one question about what a node should do with a message. The [`WrongAnswerOutcome`] of a wrong answer is
+//! what it leads to: in the case that was asked or, if it does no harm there, `elsewhere`, in a similar case.
 
 use crate::diagram::Visibility;
 use crate::diagram::board::{BoardState, ShownParts};
 use crate::model::{DiagramPosition, Facts, NodeId, UiText};
-use crate::teaching::lesson::course::Next;
+use crate::teaching::lesson::course::NextInCourse;
 use crate::teaching::lesson::library::LessonCard;
 use crate::teaching::practice::{
-    Aftermath, Case, Consequence, ExampleRun, NightShift, Question, Round, Rule, Sabotage,
+    Case, Consequence, ExampleRun, NightShift, Question, Round, Rule, Sabotage, WrongAnswerOutcome,
 };
 use crate::teaching::progress::status::lesson_of_rule;
 use crate::tui::widgets::playback::Playback;
@@ -29,27 +29,27 @@ pub mod view;
 pub struct Practice {
     pub mode: PracticeMode,
     /// Whether this is the test of what the learner already knows.
-    pub is_test: bool,
+    pub is_placement_test: bool,
     /// Where to start the course, once the test is over.
-    pub(crate) start: Option<Next>,
+    pub(crate) recommended_start: Option<NextInCourse>,
     /// The index of the selected answer.
-    pub selected: Option<usize>,
+    pub selected_answer: Option<usize>,
     pub phase: Phase,
     /// The last harmful answer, for the end of the round.
     pub last_mistake: Option<Mistake>,
     /// The number of rows that are scrolled out of view.
     pub scroll: usize,
     /// Whether each question also lists the fields of its message.
-    pub shows_fields: bool,
+    pub shows_message_fields: bool,
     /// For how much longer `space` only confirms the answer that a digit has given.
-    pub(crate) confirms_for: Duration,
+    pub(crate) confirm_time_left: Duration,
     /// The verdict that `←` returns to, until the next answer.
-    pub(crate) last_verdict: Option<Verdict>,
+    pub(crate) previous_question: Option<AnsweredQuestion>,
 }
 
 /// An answered question, as the learner left it.
 #[derive(Debug)]
-pub(crate) struct Verdict {
+pub(crate) struct AnsweredQuestion {
     mode: PracticeMode,
     selected: Option<usize>,
     phase: Phase,
@@ -61,7 +61,7 @@ pub enum PracticeMode {
     /// Questions about some rules, with feedback on each answer.
     Round(Box<Round>),
     /// The learner answers for one node of a running cluster, and mistakes are not revealed until the end.
-    Night(Box<NightShift>),
+    NightShift(Box<NightShift>),
     /// The learner looks for the answer that does harm.
     Sabotage(Box<Sabotage>),
 }
@@ -73,17 +73,17 @@ pub enum Phase {
     Asking,
     Correct,
     /// A wrong answer about a whole cluster, which is only explained.
-    Incorrect,
+    WrongClusterAnswer,
     /// The consequences of a wrong answer are being searched for.
-    FindingConsequence(Background<Option<Arc<Aftermath>>>),
+    FindingConsequence(Background<Option<Arc<WrongAnswerOutcome>>>),
     /// The cluster of a night shift runs on in the background.
-    Simulating(Background<Option<Box<NightShift>>>),
+    RunningNightShift(Background<Option<Box<NightShift>>>),
     /// The next case is being searched for.
     FindingCase(Background<Option<Result<PracticeMode, UiText>>>),
     /// A wrong answer without harm; a case in which it does harm may come next.
-    Harmless(Arc<Aftermath>),
+    HarmlessMistake(Arc<WrongAnswerOutcome>),
     /// The consequences of an answer are being shown.
-    Consequence(Box<Mistake>),
+    ShowingConsequence(Box<Mistake>),
     /// The round or the night is over.
     End,
 }
@@ -94,11 +94,11 @@ pub struct Mistake {
     pub source: MistakeSource,
     pub playback: Playback,
     /// The rounds and the table at the start of the animation and after each of its steps.
-    pub overviews: Vec<BoardState>,
+    pub board_states: Vec<BoardState>,
     /// Whether the nodes' state is in a table. Otherwise it is on their cards.
     pub has_table: bool,
     /// The learner's node.
-    pub node: NodeId,
+    pub learner_node: NodeId,
     /// The learner's answer.
     pub answer: UiText,
     /// The sentence to remember.
@@ -108,41 +108,41 @@ pub struct Mistake {
 /// Where the run that shows a mistake comes from.
 #[derive(Clone, Debug)]
 pub enum MistakeSource {
-    Answer(Arc<Aftermath>),
-    Night(Arc<ExampleRun>),
+    Answer(Arc<WrongAnswerOutcome>),
+    NightShift(Arc<ExampleRun>),
 }
 
 impl MistakeSource {
     fn example_run(&self) -> Option<&ExampleRun> {
         match self {
             MistakeSource::Answer(aftermath) => aftermath.consequence().example_run(),
-            MistakeSource::Night(example) => Some(example),
+            MistakeSource::NightShift(example) => Some(example),
         }
     }
 }
 
 impl Practice {
-    pub fn new(mode: PracticeMode, is_test: bool) -> Practice {
+    pub fn new(mode: PracticeMode, is_placement_test: bool) -> Practice {
         Practice {
             mode,
-            is_test,
-            start: None,
-            selected: None,
+            is_placement_test,
+            recommended_start: None,
+            selected_answer: None,
             phase: Phase::Asking,
             last_mistake: None,
             scroll: 0,
-            shows_fields: false,
-            confirms_for: Duration::ZERO,
-            last_verdict: None,
+            shows_message_fields: false,
+            confirm_time_left: Duration::ZERO,
+            previous_question: None,
         }
     }
 
     /// The current question.
-    pub fn case(&self) -> Question {
+    pub fn current_question(&self) -> Question {
         match &self.mode {
             PracticeMode::Round(round) => round.question().clone(),
-            PracticeMode::Night(night) => Question::Node(night.shared_case()),
-            PracticeMode::Sabotage(game) => Question::Node(game.case().clone()),
+            PracticeMode::NightShift(night) => Question::AsOneNode(night.shared_case()),
+            PracticeMode::Sabotage(game) => Question::AsOneNode(game.case().clone()),
         }
     }
 
@@ -165,8 +165,8 @@ impl Practice {
     }
 
     /// Whether the open question is about a message, whose fields can be shown.
-    pub(crate) fn has_fields(&self) -> bool {
-        self.is_asking() && self.case().case().is_some_and(|case| case.message().is_some())
+    pub(crate) fn has_message_fields(&self) -> bool {
+        self.is_asking() && self.current_question().case().is_some_and(|case| case.message().is_some())
     }
 
     pub fn is_over(&self) -> bool {
@@ -181,18 +181,21 @@ impl Practice {
     /// The rule of the wrong answer that is being explained. A night shift reveals only its fatal answer, at the end.
     fn missed_rule(&self) -> Option<Rule> {
         match (&self.mode, &self.phase) {
-            (PracticeMode::Night(night), Phase::End) if night.harm().is_some() => {
+            (PracticeMode::NightShift(night), Phase::End) if night.violating_run().is_some() => {
                 night.harmful_mistake().map(|(case, _)| case.rule())
             }
-            (PracticeMode::Sabotage(game), Phase::Consequence(_))
-                if self.selected == Some(game.harmful()) =>
+            (PracticeMode::Sabotage(game), Phase::ShowingConsequence(_))
+                if self.selected_answer == Some(game.harmful_answer_index()) =>
             {
                 None
             }
             (
                 _,
-                Phase::Incorrect | Phase::FindingConsequence(_) | Phase::Harmless(_) | Phase::Consequence(_),
-            ) => Some(self.case().rule()),
+                Phase::WrongClusterAnswer
+                | Phase::FindingConsequence(_)
+                | Phase::HarmlessMistake(_)
+                | Phase::ShowingConsequence(_),
+            ) => Some(self.current_question().rule()),
             _ => None,
         }
     }
@@ -205,7 +208,7 @@ impl Practice {
     /// The mistake that is shown, if any.
     pub fn mistake(&self) -> Option<&Mistake> {
         match &self.phase {
-            Phase::Consequence(mistake) => Some(mistake),
+            Phase::ShowingConsequence(mistake) => Some(mistake),
             Phase::End => self.last_mistake.as_ref(),
             _ => None,
         }
@@ -217,24 +220,32 @@ impl Mistake {
     /// if there is no such run.
     pub fn new(
         source: MistakeSource,
-        (node, answer): (NodeId, UiText),
+        (learner_node, answer): (NodeId, UiText),
         takeaway: UiText,
         reduced_motion: bool,
     ) -> Option<Mistake> {
         let example = source.example_run()?;
         let parts =
-            ShownParts { is_like_lab: true, ..ShownParts::new(shown_state(&example.session.facts())) };
+            ShownParts { allows_lab_style: true, ..ShownParts::new(shown_state(&example.session.facts())) };
 
         let history = example.session.history();
         // There is no caption to reveal step by step, so every step reveals all of it.
-        let (animation, overviews) =
-            parts.animate(history, (example.begin, history.cursor()), &|_| usize::MAX);
+        let (animation, board_states) =
+            parts.animate(history, (example.before_wrong_answer, history.cursor()), &|_| usize::MAX);
 
         let mut playback = Playback { animation, time: Duration::ZERO };
         if reduced_motion {
             playback.finish();
         }
-        Some(Mistake { source, playback, overviews, has_table: parts.has_table(), node, answer, takeaway })
+        Some(Mistake {
+            source,
+            playback,
+            board_states,
+            has_table: parts.has_table(),
+            learner_node,
+            answer,
+            takeaway,
+        })
     }
 
     /// The run that the animation shows.
@@ -245,22 +256,23 @@ impl Mistake {
     pub fn is_harmful(&self) -> bool {
         match &self.source {
             MistakeSource::Answer(aftermath) => matches!(aftermath.consequence(), Consequence::Harm(_)),
-            MistakeSource::Night(_) => true,
+            MistakeSource::NightShift(_) => true,
         }
     }
 
     /// The case shown instead, if the answer was harmless in the original case.
     pub fn other_case(&self) -> Option<&Case> {
         match &self.source {
-            MistakeSource::Answer(aftermath) => aftermath.elsewhere.as_ref().map(|(case, _)| case),
-            MistakeSource::Night(_) => None,
+            MistakeSource::Answer(aftermath) => aftermath.in_other_case.as_ref().map(|(case, _)| case),
+            MistakeSource::NightShift(_) => None,
         }
     }
 }
 
 /// What the animation of a mistake shows: the state of every node, without clients, snapshots and members.
 fn shown_state(facts: &Facts) -> Visibility {
-    let mut show = Visibility { clients: false, ..Visibility::all(facts.profile, facts.nodes.len() as u8) };
+    let mut show =
+        Visibility { shows_clients: false, ..Visibility::all(facts.profile, facts.nodes.len() as u8) };
     show.fields.retain(|field| match field.diagram {
         DiagramPosition::Card => field.why_name != "snapshot",
         DiagramPosition::CardWithoutName | DiagramPosition::Members(..) => false,

@@ -11,11 +11,11 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 /// Width and height of a cell, in pixels.
-pub const CELL: (u32, u32) = (CELL_WIDTH, CELL_HEIGHT);
+pub const CELL_PIXELS: (u32, u32) = (CELL_WIDTH, CELL_HEIGHT);
 const CELL_WIDTH: u32 = 10;
 const CELL_HEIGHT: u32 = 20;
 /// The font size, in pixels.
-pub const SIZE: f64 = 16.6;
+pub const FONT_SIZE: f64 = 16.6;
 /// The distance of the baseline from the top of the row.
 const BASELINE: u32 = 15;
 /// Monospaced fonts, also for Chinese.
@@ -35,7 +35,7 @@ fn rgb(color: Color) -> Option<u32> {
 type Shades<const THEMES: usize> = [Option<u32>; THEMES];
 
 /// The distinct rows of a set of frames, each of which is drawn in every theme.
-pub struct Rows<const THEMES: usize> {
+pub struct DistinctRows<const THEMES: usize> {
     background: Shades<THEMES>,
     /// The number of each distinct row, by its SVG.
     row_numbers_by_svg: BTreeMap<String, usize>,
@@ -144,15 +144,20 @@ impl TextRun {
     }
 }
 
-impl<const THEMES: usize> Rows<THEMES> {
+impl<const THEMES: usize> DistinctRows<THEMES> {
     /// `background` is each theme's background color, which needs no path.
     pub fn new(background: [Color; THEMES]) -> Self {
         let background = background.map(rgb);
-        Rows { background, row_numbers_by_svg: BTreeMap::new(), classes: BTreeMap::new(), previous: None }
+        DistinctRows {
+            background,
+            row_numbers_by_svg: BTreeMap::new(),
+            classes: BTreeMap::new(),
+            previous: None,
+        }
     }
 
     /// Adds a screen that was drawn once in each theme. Returns the numbers of its rows, 0 for an empty one.
-    pub fn add(&mut self, buffers: [Buffer; THEMES]) -> Vec<usize> {
+    pub fn add_frame(&mut self, buffers: [Buffer; THEMES]) -> Vec<usize> {
         let area = buffers[0].area;
         let previous = self.previous.take().filter(|frame| frame.buffers[0].area == area);
 
@@ -255,7 +260,7 @@ impl<const THEMES: usize> Rows<THEMES> {
     }
 
     /// The colors of a theme as CSS.
-    pub fn colors(&self, theme: usize) -> String {
+    pub fn theme_css(&self, theme: usize) -> String {
         let mut css = String::new();
         for (shades, class) in &self.classes {
             if let Some(Some(color)) = shades.get(theme) {
@@ -272,8 +277,9 @@ fn cells<const THEMES: usize>(frame: &[Buffer; THEMES], row: usize) -> [&[Cell];
     frame.each_ref().map(|buffer| &buffer.content[row * columns..][..columns])
 }
 
-/// The `<use>` elements that show a frame, given the numbers of its rows. Each refers to a row in [`Rows::defs`].
-pub fn uses(rows: &[usize]) -> String {
+/// The `<use>` elements that show a frame, given the numbers of its rows. Each refers to a row in
+/// [`DistinctRows::defs`].
+pub fn use_elements(rows: &[usize]) -> String {
     let mut svg = String::new();
     for (row, &number) in (0..).zip(rows) {
         if number > 0 {

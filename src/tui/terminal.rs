@@ -1,6 +1,6 @@
 //! Sets up the terminal, and restores it on quit, errors, panics, signals and suspension.
 
-use super::theme::Depth;
+use super::theme::ColorDepth;
 use crate::model::UiText;
 use crate::util::{polled, threads};
 use crossterm::Command;
@@ -96,8 +96,8 @@ pub struct Screen {
     cursor: Option<(u16, u16)>,
     mouse: bool,
     /// How many colors the terminal has.
-    pub(super) depth: Depth,
-    backgrounds: basic_colors::Backgrounds,
+    pub(super) depth: ColorDepth,
+    backgrounds: basic_colors::BackgroundSupport,
     signals: Signals,
 }
 
@@ -115,7 +115,7 @@ impl Screen {
     pub fn open(mouse: bool) -> io::Result<Screen> {
         restore_on_panic();
         *panicked() = false;
-        survive_file_size_limit();
+        ignore_file_size_signal();
         // With NO_COLOR, crossterm would also drop bold and reverse, so the theme handles it instead.
         crossterm::style::force_color_output(true);
         let signals = Signals::default();
@@ -126,8 +126,8 @@ impl Screen {
             next: Buffer::default(),
             cursor: None,
             mouse,
-            depth: Depth::True,
-            backgrounds: basic_colors::Backgrounds::of_terminal(),
+            depth: ColorDepth::True,
+            backgrounds: basic_colors::BackgroundSupport::of_terminal(),
             signals,
         })
     }
@@ -170,7 +170,7 @@ impl Screen {
             return Ok(false);
         }
 
-        if self.depth > Depth::Sixteen {
+        if self.depth > ColorDepth::Sixteen {
             CrosstermBackend::new(&mut bytes).draw(changes.into_iter())?;
         } else {
             basic_colors::write_cells(&mut bytes, &changes, self.backgrounds)?;
@@ -222,7 +222,7 @@ impl Screen {
     }
 
     /// The signal that requests the end, if there was one.
-    pub fn signal(&self) -> Option<i32> {
+    pub fn termination_signal(&self) -> Option<i32> {
         i32::try_from(self.signals.ended.load(Ordering::Relaxed)).ok().filter(|signal| *signal != 0)
     }
 
@@ -277,7 +277,7 @@ impl Screen {
         if is_in_background() {
             std::thread::sleep(SIGNAL_WAIT);
         }
-        if self.signal().is_some() {
+        if self.termination_signal().is_some() {
             return Err(io::ErrorKind::Interrupted.into());
         }
 
@@ -392,7 +392,7 @@ pub(super) fn follow_panic() -> MutexGuard<'static, bool> {
 }
 
 /// Makes a write beyond the limit on file sizes fail as on a full disk, instead of ending the process.
-pub(crate) fn survive_file_size_limit() {
+pub(crate) fn ignore_file_size_signal() {
     // If this fails, the signal ends the process as usual.
     #[cfg(unix)]
     let _ = signal_hook::flag::register(signal_hook::consts::SIGXFSZ, Arc::default());
@@ -481,7 +481,7 @@ fn watch_signals(received: &Signals) -> io::Result<()> {
     };
     let ending = [SIGTERM, SIGHUP, SIGINT, SIGQUIT, SIGALRM, SIGUSR1, SIGUSR2, SIGXCPU];
     let mut signals = signal_hook::iterator::Signals::new(ending)?;
-    process_one::hand_over(&ending);
+    process_one::release_signals(&ending);
     for signal in ending {
         signal_hook::flag::register_usize(signal, received.ended.clone(), signal as usize)?;
     }

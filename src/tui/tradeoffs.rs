@@ -3,7 +3,7 @@
 //! The time axis has [`SLOTS`] *slots* at every size of the screen, and the cursor moves by one of them. After a change,
 //! both runs are recomputed in slices, one on each tick, so keys never wait and a web page needs no thread.
 
-use crate::experiments::tradeoffs::moment::TimeWindow;
+use crate::experiments::tradeoffs::time_window::TimeWindow;
 use crate::experiments::tradeoffs::{DURATION_MS, Experiment, Fault, FinishedRun, Question, Run};
 use crate::i18n::MessageCatalog;
 use crate::session::Session;
@@ -108,11 +108,11 @@ impl Tradeoffs {
         self.growth.map_or(SLOTS, |time| (time.as_millis() / SLOT_GROWTH.as_millis()) as u64)
     }
 
-    fn moment<'a>(&self, record: &'a FinishedRun, slots: Range<u64>) -> TimeWindow<'a> {
+    fn moment<'a>(&self, run: &'a FinishedRun, slots: Range<u64>) -> TimeWindow<'a> {
         TimeWindow {
-            record,
+            run,
             span: slots.start * SLOT_MS..slots.end * SLOT_MS,
-            kind: self.experiment.subject(),
+            request_kind: self.experiment.measured_request_kind(),
         }
     }
 
@@ -120,20 +120,20 @@ impl Tradeoffs {
         Some(self.moment(&self.results()?[self.design], self.cursor..self.cursor + 1))
     }
 
-    pub(crate) fn finish_growing(&mut self) {
+    pub(crate) fn finish_chart_animation(&mut self) {
         self.growth = None;
     }
 
     fn perform(&mut self, command: Command) {
         match command {
-            Command::Point { design, slot } => {
+            Command::MoveCursor { design, time_slot } => {
                 self.design = design;
-                self.cursor = slot.min(SLOTS - 1);
+                self.cursor = time_slot.min(SLOTS - 1);
                 self.describes_cursor = true;
                 self.page = 0;
             }
-            Command::Menu(kind, selected) => self.menu = Some((kind, selected)),
-            Command::Change(experiment) => {
+            Command::ShowMenu { kind, selected } => self.menu = Some((kind, selected)),
+            Command::SetExperiment(experiment) => {
                 self.menu = None;
                 if *experiment != self.experiment {
                     self.undo.push(self.experiment.clone());
@@ -166,7 +166,7 @@ impl Tradeoffs {
         let Some(grown) = &mut self.growth else { return false };
         *grown += time;
         if self.grown_slots() >= SLOTS {
-            self.finish_growing();
+            self.finish_chart_animation();
         }
         true
     }
@@ -186,7 +186,7 @@ impl Tradeoffs {
         true
     }
 
-    pub(crate) fn wake_in(&self) -> Option<Duration> {
+    pub(crate) fn time_to_next_tick(&self) -> Option<Duration> {
         if self.sessions.is_none() { Some(Duration::ZERO) } else { self.growth.map(|_| SLOT_GROWTH) }
     }
 
@@ -196,7 +196,7 @@ impl Tradeoffs {
         self.wants_lab = false;
 
         let mut session = sessions.into_iter().nth(self.design)?;
-        let step = self.at_cursor()?.step(session.history());
+        let step = self.at_cursor()?.most_telling_moment(session.history());
         session.run(ScriptCommand::Goto(step as u64), &mut |_| {}).ok()?;
         // If nothing happened in the slot, only the clock has reached it.
         session.run(ScriptCommand::SetClock(session.now().max(self.cursor_ms())), &mut |_| {}).ok()?;

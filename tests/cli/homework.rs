@@ -126,8 +126,8 @@ fn a_resumed_lesson_asks_only_the_new_questions_that_lie_ahead() {
         let (mut store, _) = Progress::open(Some(&place.path("state")));
         let mut runner = Runner::new(lesson, Language::En).unwrap();
         runner.resume(store.lesson(&name).unwrap());
-        while runner.skip().is_ok() {}
-        store.save_lesson(&name, runner.record());
+        while runner.advance_without_answer().is_ok() {}
+        store.save_lesson(&name, runner.progress_record());
 
         assert_eq!(reported(&place, &["finished", "not_asked"]), json!([1, not_asked]), "{before}");
     }
@@ -150,12 +150,12 @@ fn a_perfect_student_of_an_earlier_release_stays_perfect() {
 fn a_chapter_opens_at_its_first_unfinished_lesson() {
     let place = Place::new();
     let (mut store, _) = Progress::open(Some(&place.path("state")));
-    for card in course::route().take(2) {
+    for card in course::course_lessons().take(2) {
         for name in ["agree", "course"] {
             let text = place.synod(&["learn", name, "--plain"]).out;
             assert!(text.starts_with(card.title(Language::En)), "{name}: {text}");
         }
-        store.change(&card.id, |record| record.finished = true);
+        store.update_lesson(&card.id, |record| record.finished = true);
     }
 }
 
@@ -163,7 +163,7 @@ fn a_chapter_opens_at_its_first_unfinished_lesson() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_page_of_a_chapter_has_its_lessons() {
     let page = Place::new().synod(&["page", "agree", "--handout"]).good();
-    for card in course::route() {
+    for card in course::course_lessons() {
         let is_listed = page.contains(&format!(">{}</a>", card.title(Language::En)));
         assert_eq!(is_listed, card.chapter == "agree", "{}", card.id);
     }

@@ -403,7 +403,10 @@ fn names_like_n1_are_kept_and_unsent_messages_have_their_text() {
     let run = mistaken("old-message-deletes").replace("\"sent\"", "\"moment\"");
     let run = run.replace("\"s2\"", "\"n1\"").replace("\"s0\"", "\"n2\"").replace("\"s1\"", "\"n3\"");
     let recording = read(&run);
-    assert_eq!((recording.describe_renaming().len(), recording.lines()), (0, run.lines().count() as u64 - 1));
+    assert_eq!(
+        (recording.describe_renaming().len(), recording.step_line_count()),
+        (0, run.lines().count() as u64 - 1)
+    );
     let mut history = History::new(Setup::of_recording(recording.clone()).unwrap().start().unwrap());
     recording.steps().iter().for_each(|step| drop(history.apply(&step.event, step.time, false).unwrap()));
     let trail = Timeline::of(&history);

@@ -10,7 +10,7 @@ use synod::i18n::Language;
 /// The verdict and the report of a trace with one run.
 pub fn verdict_of(lines: &[impl AsRef<str>]) -> (&'static str, String) {
     let text = lines.iter().map(AsRef::as_ref).collect::<Vec<_>>().join("\n");
-    let (verdict, report) = verdict::of_text("run", &text, Language::En.catalog()).unwrap().remove(0);
+    let (verdict, report) = verdict::judge_text("run", &text, Language::En.catalog()).unwrap().remove(0);
     (verdict, report.join("\n"))
 }
 

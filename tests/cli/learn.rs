@@ -134,12 +134,12 @@ fn every_lesson_is_reported_from_its_first_text_to_its_end() {
         let mut input = String::new();
         for (index, task) in lesson.tasks.iter().enumerate() {
             match task.kind {
-                TaskKind::Act if lesson.is_mission(index) => {
+                TaskKind::Exercise if lesson.is_mission(index) => {
                     input.extend(task.commands().map(|command| format!("{}\n", command.command)));
                 }
                 TaskKind::Predict => input.push_str("1\n"),
                 // After the last hint, the solution is shown.
-                TaskKind::Act => {
+                TaskKind::Exercise => {
                     let hints = task.hints.get(Language::En).map_or(0, Vec::len);
                     input.push_str(&"hint\n".repeat(hints + 1));
                 }

@@ -111,7 +111,7 @@ fn the_readmes_lead_to_the_handlers_that_they_name() {
 #[test]
 fn the_readmes_count_what_is_inside() {
     let lessons = synod::teaching::lesson::library().len();
-    let course = synod::teaching::lesson::course::route().count();
+    let course = synod::teaching::lesson::course::course_lessons().count();
     let tradeoffs = synod::experiments::tradeoffs::questions().len();
     for (_, text) in READMES.map(page) {
         let list: String = text.lines().filter(|line| line.starts_with("- **")).collect();
@@ -159,5 +159,5 @@ fn the_two_week_unit_assigns_each_lesson_after_its_prerequisites() {
         assert!(card.requires.iter().all(|id| taken.contains(&id)), "{} needs {:?}", card.id, card.requires);
         taken.push(&card.id);
     }
-    assert!(synod::teaching::lesson::course::route().all(|card| taken.contains(&&card.id)));
+    assert!(synod::teaching::lesson::course::course_lessons().all(|card| taken.contains(&&card.id)));
 }

@@ -27,9 +27,9 @@ fn every_finished_lesson_of_every_release_stays_finished_and_keeps_its_answers()
         let record = old.lessons.entry(id.into()).or_default();
         record.task = Some("end".into());
         record.finished = true;
-        tasks.split(' ').for_each(|task| record.answer(task, "a", true));
+        tasks.split(' ').for_each(|task| record.set_answer(task, "a", true));
 
-        let progress = Progress::parse(&old.text()).unwrap();
+        let progress = Progress::parse(&old.to_toml()).unwrap();
         let statuses = library().iter().zip(progress.statuses());
         let finished = statuses.filter(|(_, status)| status.name() == "finished");
         let finished: Vec<&str> = finished.map(|(card, _)| card.id.as_str()).collect();
@@ -50,16 +50,16 @@ fn a_finished_lesson_that_was_split_leaves_both_halves_finished_with_their_answe
     assert!(first.finished && second.finished);
     assert!(first.answers.keys().eq(["who-adds"]) && first.hints.keys().eq(["thief"]));
     assert!(second.answers.keys().eq(["lost-answer"]) && !second.answers["lost-answer"].right);
-    assert_eq!(Progress::parse(&progress.text()), Ok(progress));
+    assert_eq!(Progress::parse(&progress.to_toml()), Ok(progress));
 }
 
 #[test]
 fn a_position_in_the_second_half_resumes_there() {
     let progress = Progress::parse(BEGUN).unwrap();
-    assert_eq!(progress.next().unwrap().id, "raft-commit");
+    assert_eq!(progress.next_lesson().unwrap().id, "raft-commit");
     assert_eq!(progress.lessons["raft-commit"].task.as_deref(), Some("lost-answer"));
     assert!(progress.lessons["raft-replicate"].finished && !progress.lessons["raft-commit"].finished);
-    assert_eq!(Progress::parse(&progress.text()), Ok(progress));
+    assert_eq!(Progress::parse(&progress.to_toml()), Ok(progress));
 }
 
 #[test]
@@ -80,13 +80,14 @@ fn every_position_of_every_release_resumes_at_a_task_and_in_the_same_order() {
                 .replace("raft-replicate", id)
                 .replace("task = \"lost-answer\"", &format!("task = \"{task}\""));
             let progress = Progress::parse(&file).unwrap();
-            let card = progress.next().unwrap();
+            let card = progress.next_lesson().unwrap();
             let resumed = progress.lessons[&card.id].task.as_ref().unwrap();
             assert!(
-                old.task(task).is_none() || (card.id == id && resumed == task),
+                old.task_index(task).is_none() || (card.id == id && resumed == task),
                 "{id}/{task} resumes elsewhere"
             );
-            let index = if card.id == id { old.task(resumed) } else { card.lesson().task(resumed) };
+            let index =
+                if card.id == id { old.task_index(resumed) } else { card.lesson().task_index(resumed) };
             let lesson = library().iter().position(|known| known.id == card.id);
             (lesson, index.unwrap_or_else(|| panic!("{id}/{task} is lost")))
         };
@@ -100,7 +101,7 @@ fn every_released_outage_keeps_its_pages_and_the_place_of_its_question() {
         let (name, pages) = line.split_once(' ').unwrap();
         let outage = synod::teaching::lesson::lesson(name).unwrap();
         for page in pages.split(' ') {
-            let index = outage.task(page.trim_end_matches('?'));
+            let index = outage.task_index(page.trim_end_matches('?'));
             let is_question = index.map(|index| !outage.tasks[index].options.is_empty());
             assert_eq!(is_question, Some(page.ends_with('?')), "{name}/{page}");
         }

@@ -34,13 +34,13 @@ impl Place {
     fn learner() -> Place {
         let place = Place::new();
         let mut store = place.open();
-        store.change("raft-first", |record| {
+        store.update_lesson("raft-first", |record| {
             record.finished = true;
-            record.best = Some(16);
-            record.answer("who", "n1", true);
-            record.answer("when", "now", false);
+            record.fewest_events = Some(16);
+            record.set_answer("who", "n1", true);
+            record.set_answer("when", "now", false);
         });
-        store.change("paxos-adopt", |record| {
+        store.update_lesson("paxos-adopt", |record| {
             record.task = Some("guess".into());
             record.hints.insert("guess".into(), 2);
         });
@@ -77,16 +77,16 @@ fn the_home_screen_resumes_the_last_lesson() {
         (place.open(), |task: &str| LessonRecord { task: Some(task.into()), ..LessonRecord::default() });
     for lesson in ["quorum", "old-leader", "quorum"] {
         store.save_lesson(lesson, at("guess"));
-        assert_eq!(place.open().progress().next().unwrap().id, lesson);
+        assert_eq!(place.open().progress().next_lesson().unwrap().id, lesson);
     }
     // A test asks about other lessons, too. After a finished lesson comes the first unfinished one.
-    store.change("old-leader", |record| record.answer("who", "n1", true));
-    store.change("quorum", |record| record.finished = true);
-    assert_eq!(store.progress().next().unwrap().id, library()[0].id);
+    store.update_lesson("old-leader", |record| record.set_answer("who", "n1", true));
+    store.update_lesson("quorum", |record| record.finished = true);
+    assert_eq!(store.progress().next_lesson().unwrap().id, library()[0].id);
     // Reading a finished lesson again does not change the current one.
     store.save_lesson("old-leader", at("guess"));
     store.save_lesson("quorum", at("guess"));
-    assert_eq!(store.progress().next().unwrap().id, "old-leader");
+    assert_eq!(store.progress().next_lesson().unwrap().id, "old-leader");
 }
 
 #[test]
@@ -140,7 +140,7 @@ fn deleted_results_stay_deleted_while_another_synod_runs() {
     let place = Place::learner();
     let mut store = place.open();
     assert!(place.good(&["reset"]).contains("Your progress has been reset"));
-    store.change("paxos-adopt", |record| record.finished = true);
+    store.update_lesson("paxos-adopt", |record| record.finished = true);
     assert!(!place.read("progress.toml").contains("raft-first"));
 }
 

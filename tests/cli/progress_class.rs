@@ -27,7 +27,7 @@ fn progress(records: &[(&str, bool, &[Answer<'_>])]) -> Progress {
     for (name, finished, answers) in records {
         let mut record =
             LessonRecord { finished: *finished, task: Some("end".into()), ..LessonRecord::default() };
-        answers.iter().for_each(|(task, option, right)| record.answer(task, option, *right));
+        answers.iter().for_each(|(task, option, right)| record.set_answer(task, option, *right));
         progress.lessons.insert((*name).into(), record);
     }
     progress
@@ -42,11 +42,11 @@ fn class() -> Place {
     let answers = [("one-back", "any", true), ("no-longer-asked", "any", true)];
     let anna = progress(&[(own, true, &[("who", "no", false)]), ("kill-a-leader", true, &answers)]);
     let ben = progress(&[(own, false, &[("who", "no", false)]), ("paxos-duel", true, &[])]);
-    place.write("class/anna.toml", anna.text());
-    place.write("class/ben/synod/progress.toml", ben.text());
+    place.write("class/anna.toml", anna.to_toml());
+    place.write("class/ben/synod/progress.toml", ben.to_toml());
     place.write("class/=cleo.json", json!(progress(&[(own, true, &[("who", "yes", true)])])).to_string());
-    place.write("class/dan/progress.toml", &anna.text()[..40]);
-    place.write("class/dan/progress.backup-1.toml", anna.text());
+    place.write("class/dan/progress.toml", &anna.to_toml()[..40]);
+    place.write("class/dan/progress.backup-1.toml", anna.to_toml());
     place.write("own.toml", own_lesson());
     place
 }
@@ -112,7 +112,7 @@ fn lessons_takes_the_course_and_chapters_and_defaults_to_what_was_started() {
         json["lessons"].as_array().unwrap().iter().map(|it| it["id"].as_str().unwrap().into()).collect()
     };
     assert_eq!(ids(&[]), ["kill-a-leader", "paxos-duel", "failover/replacing-a-leader"]);
-    let route: Vec<String> = course::route().map(|card| card.id.clone()).collect();
+    let route: Vec<String> = course::course_lessons().map(|card| card.id.clone()).collect();
     assert_eq!(ids(&["--lessons", "course,quorum"]), route);
     let groups = synod::teaching::lesson::library().iter().filter(|card| card.chapter == "groups");
     assert_eq!(ids(&["--lessons", "groups"]), groups.map(|card| card.id.clone()).collect::<Vec<_>>());
@@ -130,7 +130,7 @@ fn a_wrong_name_or_an_empty_directory_is_an_error() {
 #[test]
 fn the_report_on_single_files_also_prints_the_questions() {
     let (place, task) = (Place::new(), "rooms");
-    place.write("anna.toml", progress(&[("quorum", true, &[(task, "any", false)])]).text());
+    place.write("anna.toml", progress(&[("quorum", true, &[(task, "any", false)])]).to_toml());
     let text = place.synod(&["progress", "anna.toml"]).good();
     let (_, missed) = text.split_once("missed by 1 of 1").unwrap();
     assert!(missed.contains('?') && !missed.contains("{{") && !missed.contains("[["), "{text}");
@@ -139,7 +139,7 @@ fn the_report_on_single_files_also_prints_the_questions() {
 #[test]
 fn renamed_submissions_are_found_and_other_files_are_skipped() {
     let place = Place::new();
-    let done = progress(&[("quorum", true, &[])]).text();
+    let done = progress(&[("quorum", true, &[])]).to_toml();
     for file in
         ["ann/progress.toml.txt", "bob/PROGRESS.TOML", "cy.toml.txt", "di.txt", "__MACOSX/ann/progress.toml"]
     {
@@ -169,7 +169,7 @@ fn a_name_that_is_not_utf8_is_read() {
     let place = Place::new();
     let folder = place.path("class").join(std::ffi::OsStr::from_bytes(b"ren\xe9"));
     std::fs::create_dir_all(&folder).unwrap();
-    std::fs::write(folder.join("progress.toml"), progress(&[("quorum", true, &[])]).text()).unwrap();
+    std::fs::write(folder.join("progress.toml"), progress(&[("quorum", true, &[])]).to_toml()).unwrap();
     assert_eq!(as_json(&place, &[])["students"][0]["finished"], 1);
 }
 
@@ -178,7 +178,7 @@ fn no_cell_is_a_formula_whether_a_spreadsheet_splits_at_commas_or_semicolons() {
     let place = Place::new();
     std::fs::create_dir(place.path("class")).unwrap();
     for name in ["dee;=1+1", " =2+2", "fay; @x"] {
-        place.write(&format!("class/{name}.toml"), progress(&[("quorum", true, &[])]).text());
+        place.write(&format!("class/{name}.toml"), progress(&[("quorum", true, &[])]).to_toml());
     }
     let csv = report(&place, &["--csv"]);
     let names: Vec<&str> = csv.lines().skip(1).map(|row| row.split(',').next().unwrap()).collect();
@@ -192,7 +192,7 @@ fn a_students_downloads_are_merged() {
     for (file, id) in
         [("progress", "quorum"), ("progress (1)", "paxos-duel"), ("progress.backup-1", "one-server")]
     {
-        place.write(&format!("class/eve/{file}.toml"), progress(&[(id, true, &[])]).text());
+        place.write(&format!("class/eve/{file}.toml"), progress(&[(id, true, &[])]).to_toml());
     }
     assert_in_order(&report(&place, &["--lessons", "quorum,paxos-duel,one-server"]), &["eve", "2 of 3"]);
 }
@@ -214,8 +214,8 @@ fn every_progress_file_of_a_student_is_merged_and_the_earliest_has_the_first_ans
     let later =
         progress(&[("kill-a-leader", true, &[("one-back", "old-leader", true)]), ("quorum", true, &[])]);
     let (first, later, later_json) =
-        (first.text(), later.text(), json!(later).to_string().replace("\":", "\":  "));
-    let backup = progress(&[("one-server", true, &[])]).text();
+        (first.to_toml(), later.to_toml(), json!(later).to_string().replace("\":", "\":  "));
+    let backup = progress(&[("one-server", true, &[])]).to_toml();
 
     for [first_file, later_file] in [
         ["bob-week1.toml", "bob-week2.toml"],
@@ -248,7 +248,7 @@ fn every_progress_file_of_a_student_is_merged_and_the_earliest_has_the_first_ans
 
 #[test]
 fn a_damaged_file_is_reported_beside_the_results_of_the_others() {
-    let whole = progress(&[("quorum", true, &[])]).text();
+    let whole = progress(&[("quorum", true, &[])]).to_toml();
     let newer = whole.replace("schema = 1", "schema = 2");
     for (file, text) in [
         ("week2.toml", &whole[..40]),
@@ -270,7 +270,7 @@ fn a_damaged_file_is_reported_beside_the_results_of_the_others() {
 #[test]
 #[cfg(unix)]
 fn a_link_to_a_directory_is_followed_but_not_to_the_class_or_far() {
-    let finished = |lesson| progress(&[(lesson, true, &[])]).text();
+    let finished = |lesson| progress(&[(lesson, true, &[])]).to_toml();
     let place = with_files(&[
         ("ann/progress.toml", &finished("quorum")),
         ("bob/notes.md", ""),
@@ -297,7 +297,7 @@ fn a_link_to_a_directory_is_followed_but_not_to_the_class_or_far() {
 fn with_ann(progress: &Progress) -> Place {
     let place = Place::new();
     std::fs::create_dir(place.path("class")).unwrap();
-    place.write("class/ann.toml", progress.text());
+    place.write("class/ann.toml", progress.to_toml());
     place
 }
 
@@ -309,7 +309,7 @@ fn guesses_count_in_no_format_and_are_marked_among_the_missed_questions() {
         ("quorum", true, &[]),
     ]);
     let guess = ann.lessons.get_mut("one-decides").unwrap().answers.get_mut("mended").unwrap();
-    guess.others.insert("corrected".into(), true.into());
+    guess.other_keys.insert("corrected".into(), true.into());
     let place = with_ann(&ann);
 
     let json = as_json(&place, &[]);
@@ -356,7 +356,11 @@ fn lessons_takes_every_id_that_the_report_prints() {
 #[test]
 fn a_lesson_whose_mission_was_solved_alone_is_begun() {
     let mut ann = Progress::default();
-    ann.lessons.entry("own/lesson".into()).or_default().others.insert("solved-depose".into(), true.into());
+    ann.lessons
+        .entry("own/lesson".into())
+        .or_default()
+        .other_keys
+        .insert("solved-depose".into(), true.into());
     let lesson = &as_json(&with_ann(&ann), &[])["students"][0]["lessons"][0];
     assert_eq!(json!([lesson["solved"], lesson["status"]]), json!([1, "begun"]));
 }

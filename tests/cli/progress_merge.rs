@@ -14,7 +14,7 @@ use synod::teaching::practice::{Mastery, MasteryByRule};
 use synod::teaching::progress::record::{LessonRecord, Progress};
 use synod::tui::app::{State, update};
 use synod::tui::practice;
-use synod::tui::theme::{Depth, Theme, ThemeName};
+use synod::tui::theme::{ColorDepth, Theme, ThemeName};
 
 const HERE: &str = include_str!("../fixtures/progress/take-here.toml");
 const OTHER: &str = include_str!("../fixtures/progress/take-other.toml");
@@ -50,18 +50,18 @@ proptest! {
         let mut stores = [0, 1].map(|_| Progress::open(Some(folder.path())).0);
         let (mut expected, mut furthest) = (LessonRecord::default(), 0);
         for (store, task, hints, best, finished) in steps {
-            let mut record = LessonRecord { task: Some(id(task)), best: Some(best), finished, ..Default::default() };
+            let mut record = LessonRecord { task: Some(id(task)), fewest_events: Some(best), finished, ..Default::default() };
             record.hints.insert(id(task), hints);
-            record.answer(&id(task), "a", true);
+            record.set_answer(&id(task), "a", true);
             prop_assert!(stores[store].save_lesson(LESSON, record).is_none());
 
             furthest = furthest.max(task);
             expected.task = Some(id(furthest));
             expected.finished |= finished;
-            expected.best = Some(expected.best.unwrap_or(best).min(best));
+            expected.fewest_events = Some(expected.fewest_events.unwrap_or(best).min(best));
             let seen = expected.hints.entry(id(task)).or_default();
             *seen = hints.max(*seen);
-            expected.answer(&id(task), "a", true);
+            expected.set_answer(&id(task), "a", true);
             let file = stored(folder.path());
             prop_assert_eq!(&file.lessons[LESSON], &expected);
         }
@@ -77,11 +77,11 @@ fn any_record() -> impl Strategy<Value = LessonRecord> {
         let mut record = LessonRecord { finished, ..LessonRecord::default() };
         for (task, (is_solved, option)) in TASKS.into_iter().zip(tasks) {
             if is_solved {
-                record.others.insert(format!("solved-{task}"), true.into());
-                record.others.insert(format!("exercise-{task}"), true.into());
+                record.other_keys.insert(format!("solved-{task}"), true.into());
+                record.other_keys.insert(format!("exercise-{task}"), true.into());
             }
             if let Some(option) = option {
-                record.answer(task, option, option == "right");
+                record.set_answer(task, option, option == "right");
             }
         }
         record
@@ -108,7 +108,7 @@ fn any_progress() -> impl Strategy<Value = Progress> {
     (prop::collection::btree_map(names, any_record(), 0..3), any_practice()).prop_map(
         |(lessons, practice)| {
             let mut progress = Progress { lessons, ..Progress::default() };
-            progress.others.insert("practice".into(), toml::Value::try_from(practice).unwrap());
+            progress.other_keys.insert("practice".into(), toml::Value::try_from(practice).unwrap());
             progress
         },
     )
@@ -116,7 +116,7 @@ fn any_progress() -> impl Strategy<Value = Progress> {
 
 /// Whether a copy shows that a mastered rule was forgotten.
 fn ends_mastery(copy: &Mastery, mastered: &Mastery) -> bool {
-    copy.day > mastered.day && (copy.streak == 0 || !copy.missed.is_empty())
+    copy.last_asked_day > mastered.last_asked_day && (copy.streak == 0 || !copy.missed_traps.is_empty())
 }
 
 proptest! {
@@ -147,12 +147,12 @@ proptest! {
         for (name, record) in copies.iter().flat_map(|copy| &copy.lessons) {
             let kept = &merged.lessons[name];
             prop_assert!(kept.finished || !record.finished);
-            prop_assert!(record.others.iter().all(|(mark, value)| kept.others.get(mark) == Some(value)));
+            prop_assert!(record.other_keys.iter().all(|(mark, value)| kept.other_keys.get(mark) == Some(value)));
             prop_assert!(record.answers.keys().all(|task| kept.answers.contains_key(task)));
         }
 
-        for (rule, kept) in &merged.practice().rules {
-            let all: Vec<Mastery> = copies.iter().filter_map(|copy| copy.practice().rules.remove(rule)).collect();
+        for (rule, kept) in &merged.practice_mastery().rules {
+            let all: Vec<Mastery> = copies.iter().filter_map(|copy| copy.practice_mastery().rules.remove(rule)).collect();
             let mut mastered = all.iter().filter(|mastery| mastery.is_mastered()).peekable();
             prop_assert!(mastered.peek().is_some() || !kept.is_mastered(), "no copy has mastered {}", rule);
 
@@ -165,7 +165,8 @@ proptest! {
 #[test]
 fn only_a_mistake_on_a_later_day_ends_a_mastery() {
     let with_rule = |fields: &str| {
-        let text = Progress::default().text().replace("[lessons]", &format!("[practice.{RULE}]\n{fields}"));
+        let text =
+            Progress::default().to_toml().replace("[lessons]", &format!("[practice.{RULE}]\n{fields}"));
         Progress::parse(&text).unwrap()
     };
     let mastered = with_rule("right = 5\nasked = 5\nstreak = 5\nday = 10");
@@ -180,7 +181,7 @@ fn only_a_mistake_on_a_later_day_ends_a_mastery() {
             [[mastered.clone(), with_rule(other)], [with_rule(other), mastered.clone()]]
         {
             receiver.merge(giver);
-            assert_eq!(receiver.practice().is_mastered(RULE), stays, "{other}");
+            assert_eq!(receiver.practice_mastery().is_mastered(RULE), stays, "{other}");
         }
     }
 }
@@ -206,7 +207,8 @@ fn two_practice_rounds_at_once_store_every_answer() {
     let folder = tempfile::tempdir().unwrap();
     let mut windows = [0, 1].map(|_| {
         let settings = Settings::read(Some(folder.path().into()));
-        let mut state = State::new(Theme::new(ThemeName::Dark, Depth::True, false), Language::En, settings);
+        let mut state =
+            State::new(Theme::new(ThemeName::Dark, ColorDepth::True, false), Language::En, settings);
         practice::update::open(&mut state, Vec::new(), false);
         while state.screens.practice().unwrap().is_finding_case() {
             update::tick(&mut state, std::time::Duration::ZERO);
@@ -216,7 +218,10 @@ fn two_practice_rounds_at_once_store_every_answer() {
     for state in &mut windows {
         update::key(state, KeyEvent::from(KeyCode::Char('1')));
     }
-    assert_eq!(stored(folder.path()).practice().rules.values().map(|rule| rule.asked).sum::<u32>(), 2);
+    assert_eq!(
+        stored(folder.path()).practice_mastery().rules.values().map(|rule| rule.asked).sum::<u32>(),
+        2
+    );
 }
 
 #[test]
@@ -226,8 +231,8 @@ fn an_import_keeps_the_further_task_the_hints_and_the_latest_streak() {
         assert!(progress(folder.path(), &["take", "other.toml"]).status.success());
         let merged = stored(folder.path());
         assert_eq!(merged.lessons, Progress::parse(HERE).unwrap().lessons);
-        let terms = &merged.practice().rules["terms"];
-        assert_eq!((terms.right, terms.asked, terms.streak, terms.day), (5, 6, 5, 20800));
+        let terms = &merged.practice_mastery().rules["terms"];
+        assert_eq!((terms.right, terms.asked, terms.streak, terms.last_asked_day), (5, 6, 5, 20800));
         assert!(progress(folder.path(), &["take", "other.toml"]).status.success());
         assert_eq!(stored(folder.path()), merged, "a second import changes nothing");
     }
@@ -267,8 +272,8 @@ fn an_own_lesson_keeps_its_furthest_task_in_two_windows_and_after_a_revision() {
     let mut visit = |window: usize, text: &str, task: &str| {
         let lesson = Arc::new(Lesson::parse(text.as_bytes()).unwrap());
         let mut runner = Runner::new(lesson.clone(), Language::En).unwrap();
-        runner.go_to(lesson.task(task).unwrap());
-        stores[window].save_lesson(&lesson.record_name(), runner.record());
+        runner.go_to(lesson.task_index(task).unwrap());
+        stores[window].save_lesson(&lesson.record_name(), runner.progress_record());
         stored(folder.path()).lessons[&lesson.record_name()].task.clone().unwrap()
     };
 
@@ -284,7 +289,7 @@ fn an_own_lesson_keeps_its_furthest_task_in_two_windows_and_after_a_revision() {
 fn goals_that_were_reached_by_hand_outlast_a_play_without_credit() {
     let with_mission = |fields: &str| {
         let mission = format!("[lessons.raft-commit.mission-both-sides]\n{fields}");
-        Progress::parse(&Progress::default().text().replace("[lessons]", &mission)).unwrap()
+        Progress::parse(&Progress::default().to_toml().replace("[lessons]", &mission)).unwrap()
     };
     let by_hand = with_mission("moves = ['a']\nplay = 0\nreached = 2");
 
@@ -298,7 +303,7 @@ fn goals_that_were_reached_by_hand_outlast_a_play_without_credit() {
             [[by_hand.clone(), with_mission(other)], [with_mission(other), by_hand.clone()]]
         {
             receiver.merge(giver);
-            let mission = &receiver.lessons["raft-commit"].others["mission-both-sides"];
+            let mission = &receiver.lessons["raft-commit"].other_keys["mission-both-sides"];
             assert_eq!(mission["reached"].as_integer(), Some(reached), "{other}");
         }
     }

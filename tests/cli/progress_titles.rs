@@ -35,11 +35,11 @@ fn after_week_1(has_hashes: bool) -> (Place, LessonRecord) {
     let record = lessons.get_mut("my-own/week-1").unwrap();
     record.finished = true;
     if !has_hashes {
-        record.others.remove("task_hashes").unwrap();
+        record.other_keys.remove("task_hashes").unwrap();
     }
 
     let record = record.clone();
-    place.write("state/progress.toml", Progress { lessons, ..Progress::default() }.text());
+    place.write("state/progress.toml", Progress { lessons, ..Progress::default() }.to_toml());
     (place, record)
 }
 

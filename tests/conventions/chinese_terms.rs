@@ -68,7 +68,7 @@ fn no_pronoun_for_the_acting_node_follows_the_name_of_the_sender() {
 
 #[test]
 fn no_pronoun_of_the_course_follows_the_names_of_two_nodes() {
-    for card in synod::teaching::lesson::course::route() {
+    for card in synod::teaching::lesson::course::course_lessons() {
         let path = format!("{}/lessons/{}/{}.toml", env!("CARGO_MANIFEST_DIR"), card.chapter, card.id);
         let source = std::fs::read_to_string(path).unwrap().replace("它们", "").replace('\n', "。");
         for text in before_each(&source, "它") {

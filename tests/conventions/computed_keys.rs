@@ -43,7 +43,7 @@ pub fn of_lab() -> Vec<String> {
         .any(|text| catalog.has(text))
     };
     keys.extend(catalog.all().map(|(key, _)| key).filter(has_text));
-    let short_help = help_lines().map(|line| format!("{}-short", line.description));
+    let short_help = help_lines().map(|line| format!("{}-short", line.description_key));
     keys.extend(short_help.filter(|key| catalog.has(key)));
     let absent = synod::teaching::lesson::library().iter().map(|card| format!("home.absent-{}", card.id));
     keys.extend(absent.filter(|key| catalog.has(key)));

@@ -14,8 +14,8 @@ use synod::session::Session;
 use synod::storage::settings::Settings;
 use synod::tui::app::lab_host;
 use synod::tui::app::{State, update, view};
-use synod::tui::svg::{self, CELL, Rows, SIZE};
-use synod::tui::theme::{Depth, Theme, ThemeName};
+use synod::tui::svg::{self, CELL_PIXELS, DistinctRows, FONT_SIZE};
+use synod::tui::theme::{ColorDepth, Theme, ThemeName};
 
 /// The height in pixels of the caption with the keys, and of the margins.
 const CAPTION: u32 = 36;
@@ -56,7 +56,7 @@ fn finish_searches(state: &mut State) {
 }
 
 fn open(scene: &Scene) -> State {
-    let theme = Theme::new(ThemeName::Dark, Depth::True, false);
+    let theme = Theme::new(ThemeName::Dark, ColorDepth::True, false);
     let mut state = State::new(theme, Language::En, Settings::default());
     lab_host::open_session(&mut state, Session::from_script(scene.start).unwrap().0, None);
     update::skip_animations(&mut state);
@@ -114,17 +114,17 @@ impl Recording {
     /// A looping SVG without JavaScript. With reduced motion it shows the last frame.
     pub fn svg(&self) -> String {
         let (columns, rows) = script::SIZE;
-        let (wide, high) = (u32::from(columns) * CELL.0, u32::from(rows) * CELL.1);
+        let (wide, high) = (u32::from(columns) * CELL_PIXELS.0, u32::from(rows) * CELL_PIXELS.1);
         let background = self.screens[0].screen[(0, 0)].bg;
-        let mut rows = Rows::new([background]);
+        let mut rows = DistinctRows::new([background]);
         let mut strip = String::new();
         for (index, frame) in self.screens.iter().enumerate() {
-            let taken = rows.add([frame.screen.clone()]);
+            let taken = rows.add_frame([frame.screen.clone()]);
             let _ = writeln!(
                 strip,
                 "<g transform=\"translate({})\">{}{}</g>",
                 wide * index as u32,
-                svg::uses(&taken),
+                svg::use_elements(&taken),
                 caption(&frame.keys, high)
             );
         }
@@ -132,7 +132,7 @@ impl Recording {
         let (outer, background) = (high + CAPTION, svg::color(background).unwrap_or_default());
         format!(
             "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"-{EDGE} -{EDGE} {} {}\" font-family=\"{}\" \
-             font-size=\"{SIZE}\">\n<rect x=\"-{EDGE}\" y=\"-{EDGE}\" width=\"100%\" height=\"100%\" rx=\"{EDGE}\" \
+             font-size=\"{FONT_SIZE}\">\n<rect x=\"-{EDGE}\" y=\"-{EDGE}\" width=\"100%\" height=\"100%\" rx=\"{EDGE}\" \
              fill=\"{background}\"/>\n<style>\npath {{ shape-rendering: crispEdges }} .b {{ font-weight: bold }}\n{}\n{}@media \
              (prefers-reduced-motion: reduce) {{ .frames {{ animation: none; transform: translateX(-{last}px) }} }}\n\
              </style>\n<defs>\n{}</defs>\n<svg width=\"{wide}\" height=\"{outer}\"><g class=\"frames\">\n{strip}</g></svg>\n\
@@ -140,7 +140,7 @@ impl Recording {
             wide + 2 * EDGE,
             outer + 2 * EDGE,
             svg::FONTS,
-            rows.colors(0),
+            rows.theme_css(0),
             self.keyframes(wide),
             rows.defs(),
         )
@@ -166,9 +166,9 @@ impl Recording {
 /// The keys pressed so far, the newest one in white.
 fn caption(keys: &[&str], high: u32) -> String {
     // At the very edge, the outline of the first key would reach into the previous frame.
-    let (mut svg, mut x) = (String::new(), CELL.0);
+    let (mut svg, mut x) = (String::new(), CELL_PIXELS.0);
     for (at, name) in keys.iter().enumerate().skip(keys.len().saturating_sub(KEYS)) {
-        let wide = CELL.0 * name.chars().count() as u32;
+        let wide = CELL_PIXELS.0 * name.chars().count() as u32;
         let (color, line) =
             if at + 1 == keys.len() { ("#eceff5", "#eceff5") } else { ("#8a93a6", "#3a4152") };
         let (top, base) = (high + 8, high + 26);

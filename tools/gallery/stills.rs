@@ -8,7 +8,7 @@ use ratatui::style::{Color, Style};
 use std::fmt::Write as _;
 use std::path::Path;
 use std::process::Command;
-use synod::tui::svg::{self, CELL, FONTS, Rows, SIZE};
+use synod::tui::svg::{self, CELL_PIXELS, DistinctRows, FONT_SIZE, FONTS};
 
 const ROOT: &str = env!("CARGO_MANIFEST_DIR");
 /// The margin around the screen, and the width of the labels, in pixels.
@@ -116,22 +116,22 @@ fn printed(program: &Path, setup: &str, arguments: &str) -> Buffer {
 
 fn picture(screen: &Buffer, labels: &[Label]) -> String {
     let background = screen[(0, 0)].bg;
-    let mut rows = Rows::new([background]);
-    let mut body = svg::uses(&rows.add([screen.clone()]));
+    let mut rows = DistinctRows::new([background]);
+    let mut body = svg::use_elements(&rows.add_frame([screen.clone()]));
 
-    let right = u32::from(screen.area.width) * CELL.0 + 2 * EDGE;
+    let right = u32::from(screen.area.width) * CELL_PIXELS.0 + 2 * EDGE;
     for (text, label) in labels {
-        let baseline = row_with(screen, text) * CELL.1 + CELL.1 * 3 / 4;
+        let baseline = row_with(screen, text) * CELL_PIXELS.1 + CELL_PIXELS.1 * 3 / 4;
         let _ = writeln!(body, r##"<text x="{right}" y="{baseline}" fill="#c9a0ff">◂ {label}</text>"##);
     }
 
     let width = if labels.is_empty() { right } else { right + LABEL_WIDTH };
-    let height = u32::from(screen.area.height) * CELL.1 + 2 * EDGE;
+    let height = u32::from(screen.area.height) * CELL_PIXELS.1 + 2 * EDGE;
     let background = svg::color(background).unwrap_or_default();
-    let colors = rows.colors(0);
+    let colors = rows.theme_css(0);
     let definitions = rows.defs();
     format!(
-        r#"<svg xmlns="http://www.w3.org/2000/svg" viewBox="-{EDGE} -{EDGE} {width} {height}" font-family="{FONTS}" font-size="{SIZE}">
+        r#"<svg xmlns="http://www.w3.org/2000/svg" viewBox="-{EDGE} -{EDGE} {width} {height}" font-family="{FONTS}" font-size="{FONT_SIZE}">
 <rect x="-{EDGE}" y="-{EDGE}" width="100%" height="100%" rx="{EDGE}" fill="{background}"/>
 <style>path {{ shape-rendering: crispEdges }} .b {{ font-weight: bold }}
 {colors}</style>

@@ -42,7 +42,7 @@ pub fn open(state: &mut State, fragment: &str) -> Option<Value> {
 
     let rest = address::without_full_stop(rest);
     let (packed, place) = rest.split_once('/').unwrap_or((rest, ""));
-    let error = unpack(packed).and_then(|bytes| address::open_link(state, &bytes, place)).err()?;
+    let error = unpack(packed).and_then(|bytes| address::open_lesson_link(state, &bytes, place)).err()?;
     Some(dialog(state, "browser.bad-link", &state.catalog().format(&error.message)))
 }
 

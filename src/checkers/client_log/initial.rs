@@ -112,7 +112,8 @@ impl<'a> Search<'a> {
 
         for number in 0..total.ok_or(Limit::States)? {
             let values = combination(keys, number);
-            let given = keys.iter().map(|it| (it.key.to_string(), self.history.initial.of(it.key).clone()));
+            let given =
+                keys.iter().map(|it| (it.key.to_string(), self.history.initial_values.of(it.key).clone()));
             let mut initial = Initial { keys: given.collect(), ..Initial::default() };
             initial.override_with(values.clone());
 
@@ -124,7 +125,7 @@ impl<'a> Search<'a> {
     }
 
     fn passes_with(&self, values: &[InitialValue]) -> Result<bool, Limit> {
-        let mut initial = self.history.initial.clone();
+        let mut initial = self.history.initial_values.clone();
         initial.override_with(values.to_vec());
         self.passes(self.operations, &initial)
     }
@@ -139,7 +140,7 @@ impl<'a> Search<'a> {
 
     /// The values other than `nil` that the steps of a key may have found at the start.
     fn possible_values(&self, key: &str) -> Result<Vec<&'a str>, Limit> {
-        if self.history.initial.is_stated_for(key) {
+        if self.history.initial_values.is_stated_for(key) {
             return Ok(Vec::new());
         }
 
@@ -190,7 +191,7 @@ impl<'a> Search<'a> {
     /// Whether a typed history has a write of the value that a `reader` has found. Whoever makes up a history means that
     /// write to be the source, even if it has failed.
     fn is_explained(&self, key: &str, value: &str, reader: &Operation) -> bool {
-        if !self.history.is_typed() {
+        if !self.history.seems_handwritten() {
             return false;
         }
 
@@ -208,7 +209,7 @@ impl<'a> Search<'a> {
 
         // A value for all keys would replace those that are stated.
         let for_all = vec![InitialValue { key: None, value: first.value.clone() }];
-        let may_serve_all = values.len() > 1 && self.history.initial.keys.is_empty();
+        let may_serve_all = values.len() > 1 && self.history.initial_values.keys.is_empty();
         if self.steps.len() == 1 || (may_serve_all && self.passes_with(&for_all) == Ok(true)) {
             return for_all;
         }

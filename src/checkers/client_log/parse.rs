@@ -51,9 +51,9 @@ pub(crate) use error::ParseError;
 use input::Problem;
 
 pub(crate) use assumption::{Assumption, Excerpt};
-pub(crate) use columns::Column;
+pub(crate) use columns::CellRole;
 pub(crate) use history::{
-    ClientHistory, Doubt, MAX_OPERATIONS, ReadingNotes, Rounding, Status, WholeDurations,
+    ClientHistory, Doubt, IntegerDurations, MAX_OPERATIONS, ReadingNotes, Rounding, Status,
 };
 pub(crate) use outcome::Outcome;
 pub(crate) use overrides::{Override, Overrides};
@@ -88,7 +88,7 @@ fn read(text: &str, overrides: &Overrides) -> Result<ClientHistory, ParseError> 
     let locate = |problem| ParseError::new(text, problem);
     if edn::begins_with_python_dict(text) {
         let first_line = text.lines().find(|line| !edn::is_json_comment(line)).unwrap_or(text);
-        return Err(locate(Problem { key: "linearizable.python-dict", at: first_line }));
+        return Err(locate(Problem { message_key: "linearizable.python-dict", source: first_line }));
     }
     if edn::begins_with_map(text) {
         return jepsen::read_edn(text, text).map_err(locate);
@@ -106,7 +106,7 @@ fn read(text: &str, overrides: &Overrides) -> Result<ClientHistory, ParseError> 
     // A table or a drawing may begin with titles, so only reading it shows whether it is one.
     match typed::read(text, overrides) {
         Err(_) if text.lines().any(jepsen::is_log_line) => {
-            Err(locate(Problem { key: "linearizable.empty-log", at: &text[..0] }))
+            Err(locate(Problem { message_key: "linearizable.empty-log", source: &text[..0] }))
         }
         Err(_) if name_value::is_log(text) => name_value::read(text, overrides),
         Err(error) => Err(text_before_json(text).map_or(error, locate)),
@@ -126,11 +126,11 @@ fn text_before_json(text: &str) -> Option<Problem<'_>> {
 
     let mut dictionaries = lines().filter(|line| edn::begins_with_python_dict(line));
     if is_most(dictionaries.clone().count()) {
-        return Some(Problem { key: "linearizable.python-dict", at: dictionaries.next()? });
+        return Some(Problem { message_key: "linearizable.python-dict", source: dictionaries.next()? });
     }
 
     let objects = lines().filter(|line| edn::begins_with_json(line)).count();
-    let problem = Problem { key: "linearizable.not-an-object", at: lines().next()? };
+    let problem = Problem { message_key: "linearizable.not-an-object", source: lines().next()? };
     is_most(objects).then_some(problem)
 }
 

@@ -1,7 +1,7 @@
 //! Compares the checker with trying every order, and tests its limits and its timeline.
 
 use super::parse::ClientHistory;
-use super::reads::open_reads;
+use super::reads::possible_read_values;
 use crate::model::linearizability::budget::{Budget, Limit};
 use crate::model::linearizability::check::{FailingPrefix, Verdict, check_within};
 use crate::model::linearizability::operation::{Action, Initial, Operation};
@@ -277,7 +277,9 @@ fn an_open_read_may_return_exactly_the_values_of_all_valid_orders() {
         };
         let history = ClientHistory { operations, ..ClientHistory::default() };
         let order = find_order(&history.operations).unwrap();
-        let values = order.map(|order| open_reads(&history, &order, &find_order, &|| false).remove(0).values);
+        let values = order.map(|order| {
+            possible_read_values(&history, &order, &find_order, &|| false).remove(0).possible_values
+        });
         assert_eq!(BTreeSet::from_iter(values.unwrap_or_default()), expected, "{history:#?}");
         with_choice += usize::from(expected.len() > 1);
     }

@@ -6,7 +6,7 @@
 use super::initial::excusing_values;
 use super::order::find_order;
 use super::parse::{Assumption, ClientHistory, Excerpt};
-use super::reads::unwritten;
+use super::reads::unwritten_value_reads;
 use super::rounding::{fails_without_other_reads, is_same, longest_calls};
 use crate::model::linearizability::check::{FailingPrefix, Verdict, check};
 use crate::model::linearizability::client_order::touching_clients;
@@ -40,7 +40,7 @@ pub(crate) fn assumptions_of_violation(
 
     if let Some((prefix, other)) = prefix.zip(violation.into_other_prefix()) {
         *prefix = other;
-        history.notes.has_lengthened_calls = history.notes.rounding.is_some();
+        history.notes.are_calls_widened = history.notes.rounding.is_some();
     }
     assumptions
 }
@@ -62,9 +62,9 @@ impl Violation<'_> {
     /// Threads may share a name, and rows may be in any order. So unless the rows confirm the order of each client's
     /// calls, those at equal times may overlap.
     fn client_order(&mut self, accepted: &[String]) -> Option<Assumption> {
-        let assumption = Assumption::ClientOrder(self.line());
+        let assumption = Assumption::RowOrderBreaksTies { line: self.line() };
         if assumption.is_among(accepted)
-            || self.history.is_typed()
+            || self.history.seems_handwritten()
             || confirms_client_order(&self.history.operations)
             || touching_clients(&self.operations).iter().all(Option::is_none)
         {
@@ -91,7 +91,8 @@ impl Violation<'_> {
         }
 
         let of_blamed = self.blamed.as_ref().and_then(|blamed| examples.get(&blamed.key));
-        let assumption = Assumption::Collections(of_blamed.or(examples.values().next())?.clone());
+        let assumption =
+            Assumption::CollectionsCompareAsText(of_blamed.or(examples.values().next())?.clone());
         if assumption.is_among(accepted) {
             return None;
         }
@@ -102,13 +103,14 @@ impl Violation<'_> {
     }
 
     fn initial_values(&self) -> Option<Assumption> {
-        let others = excusing_values(self.history, &self.operations, self.blamed.as_ref(), self.is_expired)?;
-        Some(Assumption::Initial { line: self.line(), others })
+        let other_values =
+            excusing_values(self.history, &self.operations, self.blamed.as_ref(), self.is_expired)?;
+        Some(Assumption::KeysStartAsNil { violation_line: self.line(), other_values })
     }
 
     /// The line that a report points to.
     fn line(&self) -> usize {
-        let reader = || unwritten(self.history).next().map(|read| read.operation);
+        let reader = || unwritten_value_reads(self.history).next().map(|read| read.operation);
         let operation = self.blamed.as_ref().or_else(reader).or(self.operations.first());
         operation.map_or(0, |operation| operation.line)
     }
@@ -122,7 +124,7 @@ impl Violation<'_> {
         let mut blamed = blamed.and_then(|(index, operation)| weaken(index, operation));
         let operations: Vec<Operation> = indexed.filter_map(|(index, it)| weaken(index, it)).collect();
 
-        let initial = &self.history.initial;
+        let initial = &self.history.initial_values;
         if self.history.is_untimed {
             if find_order(self.history, &operations, initial, self.is_expired) != Ok(None) {
                 return false;

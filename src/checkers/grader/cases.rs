@@ -45,19 +45,23 @@ pub(super) struct Situation {
     pub before: Box<dyn Simulation>,
     pub event: Event,
     /// For a delivery, the step that sent the message.
-    pub cause: Option<Arc<Situation>>,
+    pub sending_step: Option<Arc<Situation>>,
 }
 
 /// What a server is asked in a situation.
 pub(super) struct ServerRequest {
     pub json: String,
     /// Whether a server that does nothing is wrong.
-    pub is_active: bool,
+    pub requires_action: bool,
 }
 
 impl Situation {
-    fn capture(observed: &ObservedStep<'_>, cause: Option<Arc<Situation>>) -> Arc<Situation> {
-        Arc::new(Situation { before: observed.before.fork(), event: observed.step.event.clone(), cause })
+    fn capture(observed: &ObservedStep<'_>, sending_step: Option<Arc<Situation>>) -> Arc<Situation> {
+        Arc::new(Situation {
+            before: observed.before.fork(),
+            event: observed.step.event.clone(),
+            sending_step,
+        })
     }
 
     /// Lets a program handle the event. Returns its step and the cluster afterward.
@@ -77,7 +81,7 @@ impl Situation {
         if json.is_empty() {
             return None;
         }
-        Some(ServerRequest { json, is_active: violation(&step).is_some() })
+        Some(ServerRequest { json, requires_action: broken_rule(&step).is_some() })
     }
 }
 
@@ -179,14 +183,14 @@ impl CaseCollector {
         let cause =
             observed.step.message.as_deref().and_then(|message| self.senders.get(&message.id())).cloned();
         let captured = self.record_sender(observed, cause.clone());
-        if !(self.level.includes)(observed) {
+        if !(self.level.covers_step)(observed) {
             return;
         }
 
         let group_name = group_name(observed);
         if self.has_room_in(&group_name) {
             let situation = captured.unwrap_or_else(|| Situation::capture(observed, cause));
-            self.add_case(group_name, situation, source, observed.events.len());
+            self.add_case(group_name, situation, source, observed.earlier_events.len());
         }
     }
 
@@ -227,11 +231,11 @@ impl CaseCollector {
             return;
         }
 
-        self.active_cases += usize::from(request.is_active);
+        self.active_cases += usize::from(request.requires_action);
         group.push(TestCase {
             situation,
             request: request.json,
-            is_active: request.is_active,
+            is_active: request.requires_action,
             source,
             events_before,
         });
@@ -300,12 +304,12 @@ fn group_name(observed: &ObservedStep<'_>) -> String {
 
 /// Why the server's step is wrong, if it is. The simulator blames such a step on the placeholder bug
 /// `RECORDED_VIOLATION`.
-pub(crate) fn violation(step: &Step) -> Option<&Reason> {
+pub(crate) fn broken_rule(step: &Step) -> Option<&Reason> {
     step.reasons.iter().find(|reason| reason.bug == Some(&RECORDED_VIOLATION))
 }
 
 /// Whether the server gave no valid response.
-pub(crate) fn is_failure(reason: &Reason) -> bool {
+pub(crate) fn lacks_valid_response(reason: &Reason) -> bool {
     reason.program_error.is_some()
 }
 
@@ -325,8 +329,8 @@ impl TestCase {
         // A case keeps only the state before it, so its run is played again to get the events.
         let mut found: Option<(Setup, Vec<Event>)> = None;
         self.source.walk(protocol, &mut |observed| {
-            if observed.events.len() == self.events_before && found.is_none() {
-                found = Some((observed.setup.clone(), observed.events.to_vec()));
+            if observed.earlier_events.len() == self.events_before && found.is_none() {
+                found = Some((observed.setup.clone(), observed.earlier_events.to_vec()));
             }
         })?;
         let (mut setup, events) = found.ok_or_else(|| Diagnostic::from_key("practice.trouble.none"))?;

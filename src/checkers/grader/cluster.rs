@@ -4,7 +4,7 @@
 //! The cases of the earlier levels come from runs of synod's own nodes. Here the states and messages come from the
 //! server's earlier steps, so each step is checked against the rules again.
 
-use super::cases::{TestCase, violation};
+use super::cases::{TestCase, broken_rule};
 use super::explain::handler;
 use super::recording::RecordingProgram;
 use crate::catalog::{Setup, protocol};
@@ -20,7 +20,7 @@ use std::sync::Arc;
 const STEPS_PER_REPORT: u64 = 64;
 
 /// Searches until the server has failed, the budget is used up, or `keep_going` returns false.
-pub(crate) fn test(
+pub(crate) fn search_for_failure(
     protocol_name: &str,
     program: Arc<dyn ExternalProgram>,
     budget: Budget,
@@ -42,12 +42,12 @@ pub(crate) fn test(
 
 /// Whether a verdict is final, and has a failure that a correct server would not have.
 fn blames_server(verdict: &SearchResult) -> bool {
-    verdict.is_final && verdict.finding.as_ref().is_some_and(|finding| !finding.is_baseline)
+    verdict.is_final && verdict.failing_run.as_ref().is_some_and(|finding| !finding.fails_without_change)
 }
 
 /// The failure that the server is to blame for. Two-phase commit, for example, blocks even with a correct server.
-pub(crate) fn failure(report: &WhatIfReport) -> Option<&Arc<FailingRun>> {
-    report.finding().filter(|finding| !finding.is_baseline)
+pub(crate) fn server_failure(report: &WhatIfReport) -> Option<&Arc<FailingRun>> {
+    report.failing_run_to_show().filter(|finding| !finding.fails_without_change)
 }
 
 /// The first step of a failing run that breaks a rule, with its request. The earlier levels can miss such a step,
@@ -63,7 +63,7 @@ pub(crate) fn first_wrong_step(finding: &FailingRun) -> Result<Option<(String, A
         session.apply(event, &mut |step| taken = Some(step.clone())).map_err(Diagnostic::new)?;
 
         if let Some(step) = taken
-            && violation(&step).is_some()
+            && broken_rule(&step).is_some()
         {
             return Ok(Some((recorder.last_request(), step)));
         }

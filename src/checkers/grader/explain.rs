@@ -7,7 +7,7 @@
 //! {"kind": "deliver", "me": "n2", "nodes": […], "state": {…}, "message": {"type": "…", "from": "n1", …}}
 //! ```
 
-use super::cases::{is_failure, violation};
+use super::cases::{broken_rule, lacks_valid_response};
 use crate::conformance::spec::requirements::counts_quorum;
 use crate::i18n::MessageCatalog;
 use crate::model::rule::EXPECTED_RULE_TEXT;
@@ -20,7 +20,7 @@ use serde_json::{Map, Value};
 const NOTHING: &str = "–";
 
 /// Describes a wrong step, one paragraph per item. `spell` converts a snake-case name to the server's language.
-pub(crate) fn step(
+pub(crate) fn describe_wrong_step(
     request: &str,
     step: &Step,
     spell: &dyn Fn(&str) -> String,
@@ -31,7 +31,7 @@ pub(crate) fn step(
     let mut lines = vec![describe_node(&request, profile, catalog), describe_input(&request, catalog)];
 
     let handler_argument = ("handler", spell(&handler(&request)).into());
-    let Some(reason) = violation(step) else {
+    let Some(reason) = broken_rule(step) else {
         // The server has left the step to synod.
         lines.push(catalog.fill("try.left", &[handler_argument]));
         return lines;
@@ -39,7 +39,7 @@ pub(crate) fn step(
 
     let problem = catalog.format(&reason.text(profile.name));
     lines.push(catalog.fill("try.problem", &[handler_argument, ("problem", problem.into())]));
-    if is_failure(reason) {
+    if lacks_valid_response(reason) {
         // An invalid response breaks no rule. It may come with a shell command that repeats the request.
         let has_case = reason.arguments.iter().any(|(name, _)| *name == "case");
         if has_case {

@@ -4,7 +4,7 @@
 //! handles the step that sent the message. That step may need extra fields too, back to a timeout or a client request.
 
 use super::cases::Situation;
-use super::subject::ServerUnderTest;
+use super::server_under_test::ServerUnderTest;
 use crate::protocol::external::{extra_fields, is_zero_value};
 use serde_json::{Map, Value};
 
@@ -12,12 +12,12 @@ use serde_json::{Map, Value};
 pub(super) struct ExtraFields {
     pub fields: Map<String, Value>,
     /// Whether they are valid for synod's version. They may not be if the two versions differ.
-    pub is_exact: bool,
+    pub fit_reference_message: bool,
 }
 
 impl ExtraFields {
     /// Whether any of the fields has a value.
-    pub fn is_used(&self) -> bool {
+    pub fn has_any_value(&self) -> bool {
         !self.fields.values().all(is_zero_value)
     }
 }
@@ -34,7 +34,7 @@ pub(super) fn of(
     request: &Value,
     subject: &ServerUnderTest<'_>,
 ) -> Option<ExtraFields> {
-    let cause = situation.cause.as_ref()?;
+    let cause = situation.sending_step.as_ref()?;
     let input = sender_input(cause, subject)?;
     let server_version = sent_message(&input.request, request, subject)?;
 
@@ -47,13 +47,13 @@ pub(super) fn of(
     let sender = &request["message"]["from"];
     let is_constant = fields.values().all(|value| is_zero_value(value) || value == sender);
     let fits = is_constant || agrees_otherwise(message, &server_version, &fields);
-    Some(ExtraFields { fields, is_exact: input.is_exact && fits })
+    Some(ExtraFields { fields, fit_reference_message: input.is_exact && fits })
 }
 
 /// The request that makes a server send a message.
 struct SenderInput {
     request: Value,
-    /// Whether the extra fields in its own message, if any, are [exact](ExtraFields::is_exact).
+    /// Whether the extra fields in its own message, if any, are [exact](ExtraFields::fit_reference_message).
     is_exact: bool,
 }
 
@@ -65,7 +65,7 @@ fn sender_input(cause: &Situation, subject: &ServerUnderTest<'_>) -> Option<Send
             for (name, value) in extra.fields {
                 request["message"][name] = value;
             }
-            Some(SenderInput { request, is_exact: extra.is_exact })
+            Some(SenderInput { request, is_exact: extra.fit_reference_message })
         }
         None if subject.adds_fields_to(message_type(&request)) => None,
         None => Some(SenderInput { request, is_exact: true }),

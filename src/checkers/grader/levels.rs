@@ -13,7 +13,7 @@ mod two_phase_commit;
 
 /// A set of single steps to test. Each level needs one new ability beyond those of the levels before.
 ///
-/// A level tests the server on the steps of synod's own nodes that it [includes](Self::includes). What a step is
+/// A level tests the server on the steps of synod's own nodes that it [includes](Self::covers_step). What a step is
 /// `about` is the kind of a message, the name of a timer, or `request`. A level's name selects its title in the
 /// catalog.
 #[derive(Debug)]
@@ -21,7 +21,7 @@ pub(crate) struct Level {
     /// The last part of its catalog key, `try.<protocol>.<name>`.
     pub(crate) name: &'static str,
     /// Whether an event at a node belongs to it.
-    pub(crate) includes: fn(&ObservedStep<'_>) -> bool,
+    pub(crate) covers_step: fn(&ObservedStep<'_>) -> bool,
 }
 
 /// Takes the cluster after a server's step, that step, and synod's own step. Returns why the server is wrong if it has
@@ -36,13 +36,13 @@ pub(crate) struct TestSuite {
     /// Scripted runs whose cases are always included, because random runs may miss them.
     pub(crate) scripted_runs: &'static [&'static str],
     /// Checks that a server does not postpone work forever.
-    pub(crate) check_postponed: PostponedCheck,
+    pub(crate) postponed_work_check: PostponedCheck,
 }
 
 static ALL: &[&TestSuite] = &[&raft::SUITE, &paxos::SUITE, &two_phase_commit::SUITE];
 
 /// The tests for a protocol, if learners can write a server for it.
-pub(crate) fn of(protocol: &str) -> Option<&'static TestSuite> {
+pub(crate) fn suite_for(protocol: &str) -> Option<&'static TestSuite> {
     ALL.iter().copied().find(|suite| suite.protocol == protocol)
 }
 

@@ -52,7 +52,7 @@ impl RecordingProgram {
         self.last_request.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    pub fn has_delegated(&self) -> bool {
+    pub fn has_left_step_to_synod(&self) -> bool {
         self.delegated.load(Ordering::Relaxed)
     }
 }

@@ -6,11 +6,11 @@
 //! A *case* is one event that the server must handle. It is *active* if the server must do something, and only those
 //! cases earn points. A server *delegates* a step to synod if it has no handler for it yet.
 
-use super::cases::{FailedCase, TestCase, is_failure, violation};
+use super::cases::{FailedCase, TestCase, broken_rule, lacks_valid_response};
 use super::extra_fields::{self, message_type};
 use super::levels::TestSuite;
 use super::recording::RecordingProgram;
-use super::subject::ServerUnderTest;
+use super::server_under_test::ServerUnderTest;
 use crate::model::rule::EXPECTED_RULE_TEXT;
 use crate::sim::{Simulation, Step};
 use serde_json::Value;
@@ -31,7 +31,7 @@ impl ServerUnderTest<'_> {
             let message_kind = message_type(&request);
             if !self.adds_fields_to(message_kind) {
                 let extra = extra_fields::of(&case.situation, &request, self);
-                if extra.is_some_and(|extra| extra.is_used()) {
+                if extra.is_some_and(|extra| extra.has_any_value()) {
                     self.extended_types.insert(message_kind.into());
                 }
             }
@@ -52,12 +52,12 @@ impl ServerUnderTest<'_> {
 #[derive(Debug, Default)]
 pub(crate) struct LevelResult {
     /// The number of active cases that passed.
-    pub(crate) right: usize,
+    pub(crate) passed: usize,
     /// The number of active cases that apply to this server.
-    pub(crate) count: usize,
+    pub(crate) case_count: usize,
     /// The smallest failing case. A case that the server delegates to synod fails if the server handles other cases of
     /// the level.
-    pub(crate) wrong: Option<FailedCase>,
+    pub(crate) smallest_failure: Option<FailedCase>,
     /// Whether the server delegates the level to synod because it does not implement it yet.
     pub(crate) is_unimplemented: bool,
 }
@@ -67,7 +67,7 @@ pub(crate) struct LevelResult {
 pub(crate) fn run(suite: &TestSuite, cases: &[TestCase], subject: &mut ServerUnderTest<'_>) -> LevelResult {
     loop {
         let result = run_once(suite, cases, subject);
-        if result.wrong.is_none() {
+        if result.smallest_failure.is_none() {
             return result;
         }
         let has_found_more_fields = subject.discover_extra_fields(cases);
@@ -150,8 +150,8 @@ impl Tally {
 
         // Delegating is a mistake only if the server has begun to implement the level.
         let is_unimplemented = self.first_delegated.is_some() && self.example.is_none() && points == 0;
-        let wrong = if is_unimplemented { None } else { self.example.or(self.first_delegated) };
-        LevelResult { right: points, count: self.applicable, wrong, is_unimplemented }
+        let smallest_failure = if is_unimplemented { None } else { self.example.or(self.first_delegated) };
+        LevelResult { passed: points, case_count: self.applicable, smallest_failure, is_unimplemented }
     }
 }
 
@@ -189,16 +189,16 @@ fn run_case(
         return CaseResult::NotPlayed;
     };
     let request = recorder.last_request();
-    if recorder.has_delegated() {
+    if recorder.has_left_step_to_synod() {
         return CaseResult::Delegated(FailedCase { index, request, step, added });
     }
 
-    if violation(&step).is_none() {
+    if broken_rule(&step).is_none() {
         check_postponed(suite, case, &mut step, &mut *sim);
     }
-    let Some(reason) = violation(&step) else { return CaseResult::Passed };
+    let Some(reason) = broken_rule(&step) else { return CaseResult::Passed };
 
-    let is_invalid_response = is_failure(reason);
+    let is_invalid_response = lacks_valid_response(reason);
     let failed = FailedCase { index, request, step, added };
     if is_invalid_response { CaseResult::InvalidResponse(failed) } else { CaseResult::WrongStep(failed) }
 }
@@ -206,7 +206,7 @@ fn run_case(
 /// Makes a step wrong if it leaves work for later that the server then fails to do. `sim` is the cluster after it.
 fn check_postponed(suite: &TestSuite, case: &TestCase, step: &mut Step, sim: &mut dyn Simulation) {
     let Some(expected) = case.expected_step() else { return };
-    let Some(violation) = (suite.check_postponed)(sim, step, &expected) else { return };
+    let Some(violation) = (suite.postponed_work_check)(sim, step, &expected) else { return };
 
     // The step's own reasons now only explain what was expected.
     for reason in &mut step.reasons {
@@ -242,7 +242,7 @@ fn adapt(case: &TestCase, subject: &mut ServerUnderTest<'_>) -> Adaptation {
     }
 
     match extra {
-        Some(extra) if extra.is_exact => {
+        Some(extra) if extra.fit_reference_message => {
             Adaptation::AddFields(Value::Object(extra.fields).to_string().into())
         }
         _ => Adaptation::Skip,

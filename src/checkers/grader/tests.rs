@@ -3,7 +3,7 @@
 use super::cases::{self, TestCase};
 use super::levels::TestSuite;
 use super::runner;
-use super::subject::ServerUnderTest;
+use super::server_under_test::ServerUnderTest;
 use super::{cluster, levels};
 use crate::experiments::what_if::Budget;
 use crate::i18n::Language;
@@ -22,7 +22,7 @@ const PROTOCOLS: [&str; 3] = ["raft", "paxos", "two-phase-commit"];
 fn levels_have_titles() {
     for language in Language::all() {
         for name in PROTOCOLS {
-            let suite = levels::of(name).unwrap();
+            let suite = levels::suite_for(name).unwrap();
             let names = suite.levels.iter().map(|level| level.name).chain(["unchecked"]);
             for key in names.map(|part| format!("try.{name}.{part}")) {
                 assert!(language.catalog().has(&key), "{key} in {}", language.code());
@@ -33,7 +33,7 @@ fn levels_have_titles() {
 
 #[test]
 fn rare_runs_can_be_played() {
-    for text in PROTOCOLS.iter().flat_map(|name| levels::of(name).unwrap().scripted_runs) {
+    for text in PROTOCOLS.iter().flat_map(|name| levels::suite_for(name).unwrap().scripted_runs) {
         let (_, stop) = Session::from_script(text).unwrap();
         assert!(stop.is_none(), "{stop:?} in {text}");
     }
@@ -61,26 +61,26 @@ impl ExternalProgram for ConstantServer {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn doing_nothing_fails_each_level() {
     for name in PROTOCOLS {
-        let suite = levels::of(name).unwrap();
+        let suite = levels::suite_for(name).unwrap();
         let levels = if cfg!(full_tests) { suite.levels.len() } else { 1 };
         for (index, level) in suite.levels.iter().enumerate().take(levels) {
             let cases: Vec<TestCase> = cases::generate(suite, index, 3, || false).unwrap();
             let run =
                 |response| runner::run(suite, &cases, &mut ServerUnderTest::new(&|| constant(response)));
             let idle = run("{}");
-            assert!(idle.count >= 50, "{name}, {}: {}", level.name, idle.count);
-            assert_eq!((idle.right, idle.wrong.is_some()), (0, true), "{name}, {}", level.name);
+            assert!(idle.case_count >= 50, "{name}, {}: {}", level.name, idle.case_count);
+            assert_eq!((idle.passed, idle.smallest_failure.is_some()), (0, true), "{name}, {}", level.name);
             let left = run("null");
-            assert!(left.is_unimplemented && left.wrong.is_none(), "{name}, {}", level.name);
+            assert!(left.is_unimplemented && left.smallest_failure.is_none(), "{name}, {}", level.name);
         }
     }
 }
 
 /// How a cluster of this program fails within this many steps.
 fn cluster_failure(protocol: &str, program: Arc<dyn ExternalProgram>, steps: u64) -> Option<String> {
-    let budget = Budget { steps, checks_steps: true, ..Budget::default() };
-    let report = cluster::test(protocol, program, budget, |_| true).unwrap();
-    let failure = cluster::failure(&report).map(|finding| format!("{:?}", finding.failure));
+    let budget = Budget { steps, checks_server_steps: true, ..Budget::default() };
+    let report = cluster::search_for_failure(protocol, program, budget, |_| true).unwrap();
+    let failure = cluster::server_failure(&report).map(|finding| format!("{:?}", finding.failure));
     failure.or(report.error.map(|error| format!("{error:?}")))
 }
 
@@ -268,7 +268,7 @@ struct Grading {
 
 impl Grading {
     fn new(protocol: &str) -> Grading {
-        Grading { suite: levels::of(protocol).unwrap(), cases: Vec::new() }
+        Grading { suite: levels::suite_for(protocol).unwrap(), cases: Vec::new() }
     }
 
     /// The first level that a variant fails, from 1, with the reason. The cluster comes after the last level.
@@ -282,7 +282,7 @@ impl Grading {
             }
             let result = runner::run(suite, &self.cases[level], &mut subject);
             assert!(!result.is_unimplemented, "{variant}");
-            if let Some(failed) = result.wrong {
+            if let Some(failed) = result.smallest_failure {
                 return Some((level + 1, format!("{} {:?}", failed.request, explanation(&failed.step))));
             }
         }
@@ -323,7 +323,7 @@ impl Grading {
 }
 
 fn explanation(step: &Step) -> Option<String> {
-    cases::violation(step).map(|reason| Language::En.catalog().format(&reason.text("")))
+    cases::broken_rule(step).map(|reason| Language::En.catalog().format(&reason.text("")))
 }
 
 #[test]

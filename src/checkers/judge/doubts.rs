@@ -23,7 +23,7 @@ pub(super) enum Doubt {
 
 impl Doubt {
     /// What the user accepts to remove it.
-    pub fn assumption(&self) -> Assumption {
+    pub fn resolving_assumption(&self) -> Assumption {
         match self {
             Doubt::SeparateRuns { .. } => Assumption::SeparateRuns,
             Doubt::MissingNodes(_) => Assumption::MissingNodes,
@@ -33,7 +33,7 @@ impl Doubt {
     }
 
     /// The catalog key of the lab's notice about it.
-    pub fn notice(&self) -> &'static str {
+    pub fn notice_key(&self) -> &'static str {
         match self {
             Doubt::SeparateRuns { .. } => "judge.lab-runs",
             Doubt::MissingNodes(_) => "judge.lab-nodes",

@@ -5,7 +5,7 @@
 //! write them out of order.
 
 use crate::catalog::{SCHEMA, TraceReader};
-use crate::conformance::{LinePreview, Renames, TraceClock, has_damaged_field, is_header};
+use crate::conformance::{LinePreview, Renames, WrappingClock, has_invalid_utf8_field, is_header};
 use crate::i18n::Language;
 use crate::model::decoding::{Decoded, decode};
 use crate::model::{Diagnostic, ErrorKind};
@@ -26,7 +26,7 @@ const MAX_PIPE_BYTES: u64 = 16 << 20;
 
 /// A problem with a line of a trace file.
 #[derive(Debug)]
-pub struct TraceNote {
+pub struct LineProblem {
     /// The name of the file.
     pub file: String,
     /// The line number, counted from 1.
@@ -37,7 +37,7 @@ pub struct TraceNote {
     pub prevents_checks: bool,
 }
 
-impl fmt::Display for TraceNote {
+impl fmt::Display for LineProblem {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(
             f,
@@ -49,10 +49,10 @@ impl fmt::Display for TraceNote {
     }
 }
 
-impl std::error::Error for TraceNote {}
+impl std::error::Error for LineProblem {}
 
-fn read_error(name: &str, line: usize, error: &io::Error) -> TraceNote {
-    TraceNote {
+fn read_error(name: &str, line: usize, error: &io::Error) -> LineProblem {
+    LineProblem {
         file: name.into(),
         line,
         diagnostic: Box::new(files::read_error(name, error)),
@@ -108,7 +108,7 @@ impl Pipe {
 }
 
 impl Source {
-    pub fn new(NamedPath { path, name }: &NamedPath, renames: &Renames) -> Result<Source, TraceNote> {
+    pub fn new(NamedPath { path, name }: &NamedPath, renames: &Renames) -> Result<Source, LineProblem> {
         let is_pipe = path == Path::new("-") || files::kind(path) == Some(Kind::Other);
         let pipe =
             if is_pipe { Some(Pipe::open(path).map_err(|error| read_error(name, 1, &error))?) } else { None };
@@ -120,7 +120,7 @@ impl Source {
     }
 
     /// The same source without the part that can be read only once.
-    pub fn rereadable_part(&self) -> Source {
+    pub fn without_pipe(&self) -> Source {
         let pipe = self.pipe.as_ref().map(|pipe| Pipe { start: pipe.start.clone(), rest: None });
         Source { path: self.path.clone(), name: self.name.clone(), renames: self.renames.clone(), pipe }
     }
@@ -171,7 +171,7 @@ struct ReorderBuffer {
     lines: BTreeMap<(Option<i64>, usize), JsonLine>,
     /// The latest timestamp that was read. A line without one gets this, and so keeps its position.
     last_time: Option<f64>,
-    clock: TraceClock,
+    clock: WrappingClock,
     /// A header that follows the lines. No later line may move before it, so reading pauses there.
     header: Option<JsonLine>,
 }
@@ -187,7 +187,7 @@ impl ReorderBuffer {
             return;
         }
 
-        self.last_time = LinePreview::of(&line.text, &mut self.clock).time.or(self.last_time);
+        self.last_time = LinePreview::of(&line.text, &mut self.clock).time_ms.or(self.last_time);
         self.lines.insert((self.last_time.map(sort_key), line.number), line);
     }
 
@@ -223,7 +223,7 @@ pub(crate) enum LineOrder {
 pub(super) struct TraceFile {
     name: String,
     /// The nodes whose lines in later files must wait for the end of this one.
-    pub held_nodes: BTreeSet<String>,
+    pub nodes_blocking_later_files: BTreeSet<String>,
     lines: Lines,
     renames: Renames,
     /// The bytes of the current line.
@@ -243,11 +243,11 @@ pub(super) struct TraceFile {
 }
 
 impl TraceFile {
-    pub fn open(source: &mut Source) -> Result<TraceFile, TraceNote> {
+    pub fn open(source: &mut Source) -> Result<TraceFile, LineProblem> {
         let bytes = source.open().map_err(|error| read_error(&source.name, 1, &error))?;
         Ok(TraceFile {
             name: source.name.clone(),
-            held_nodes: BTreeSet::new(),
+            nodes_blocking_later_files: BTreeSet::new(),
             lines: Lines::new(bytes),
             renames: source.renames.clone(),
             buffer: Vec::new(),
@@ -261,30 +261,32 @@ impl TraceFile {
     }
 
     /// Gives the header to the reader. The following lines are read in this order.
-    pub fn read_header(&mut self, reader: &mut TraceReader, order: LineOrder) -> Result<(), TraceNote> {
+    pub fn read_header(&mut self, reader: &mut TraceReader, order: LineOrder) -> Result<(), LineProblem> {
         let first = self.next_as_written()?;
         if self.is_document && !first.as_ref().is_some_and(|line| is_header(&line.text)) {
             let note = self.note(Diagnostic::from_key("error.record-spread"));
-            return Err(TraceNote { line: self.first_skipped, ..note });
+            return Err(LineProblem { line: self.first_skipped, ..note });
         }
 
         let Some(JsonLine { text: header, .. }) = first else {
             let key = if self.line == 0 { "error.record-empty" } else { "error.record-none" };
-            return Err(TraceNote { line: 1, ..self.note(Diagnostic::from_key(key)) });
+            return Err(LineProblem { line: 1, ..self.note(Diagnostic::from_key(key)) });
         };
         if order == LineOrder::ByTime {
-            self.reorder_buffer =
-                Some(ReorderBuffer { clock: TraceClock::for_sorting(), ..ReorderBuffer::default() });
+            self.reorder_buffer = Some(ReorderBuffer {
+                clock: WrappingClock::for_unordered_lines(),
+                ..ReorderBuffer::default()
+            });
         }
 
         let renames = std::mem::take(&mut self.renames).with_header(&header);
         self.renames = renames.map_err(|error| self.note(error))?;
-        reader.header(&self.name, &header).map_err(|error| self.note(error))
+        reader.read_header_line(&self.name, &header).map_err(|error| self.note(error))
     }
 
     /// A note about the current line, which prevents steps from being checked.
-    fn note(&self, error: Diagnostic) -> TraceNote {
-        TraceNote {
+    fn note(&self, error: Diagnostic) -> LineProblem {
+        LineProblem {
             file: self.name.clone(),
             line: self.line.max(1),
             diagnostic: Box::new(error),
@@ -293,23 +295,23 @@ impl TraceFile {
     }
 
     /// Notes about skipped lines.
-    pub fn skipped_notes(&self) -> Vec<TraceNote> {
+    pub fn skipped_line_problems(&self) -> Vec<LineProblem> {
         let mut notes = Vec::new();
         if self.is_truncated {
-            notes.push(TraceNote {
+            notes.push(LineProblem {
                 prevents_checks: false,
                 ..self.note(Diagnostic::from_key("error.record-cut").of_kind(ErrorKind::PartialLine))
             });
         }
         if self.skipped_count > 0 {
             let error = Diagnostic::from_key("error.record-skipped").with("count", self.skipped_count);
-            notes.push(TraceNote { line: self.first_skipped, prevents_checks: false, ..self.note(error) });
+            notes.push(LineProblem { line: self.first_skipped, prevents_checks: false, ..self.note(error) });
         }
         notes
     }
 
     /// The next line in the order that [`Self::read_header`] has set.
-    pub fn next_line(&mut self) -> Result<Option<JsonLine>, TraceNote> {
+    pub fn next_line(&mut self) -> Result<Option<JsonLine>, LineProblem> {
         let Some(mut buffer) = self.reorder_buffer.take() else { return self.next_as_written() };
         while buffer.has_room()
             && let Some(line) = self.next_as_written()?
@@ -323,7 +325,7 @@ impl TraceFile {
     }
 
     /// The next line with a JSON object. Other output is skipped and counted.
-    fn next_as_written(&mut self) -> Result<Option<JsonLine>, TraceNote> {
+    fn next_as_written(&mut self) -> Result<Option<JsonLine>, LineProblem> {
         while self.read_into_buffer()? {
             // If files were concatenated, any line may begin with a byte order mark.
             let Decoded { text, has_invalid_bytes } = decode(&self.buffer);
@@ -349,7 +351,7 @@ impl TraceFile {
 
             // Two different values could otherwise be read alike.
             let text: String = self.renames.apply(object).into();
-            if has_invalid_bytes && has_damaged_field(&text) {
+            if has_invalid_bytes && has_invalid_utf8_field(&text) {
                 return Err(self.note(Diagnostic::from_key("error.utf8")));
             }
             return Ok(Some(JsonLine { number: self.line, text }));
@@ -358,7 +360,7 @@ impl TraceFile {
     }
 
     /// Reads the bytes of the next line. Returns false at the end of the file.
-    fn read_into_buffer(&mut self) -> Result<bool, TraceNote> {
+    fn read_into_buffer(&mut self) -> Result<bool, LineProblem> {
         let result = self.lines.read_line(&mut self.buffer);
         let has_line = result.map_err(|error| read_error(&self.name, self.line.max(1), &error))?;
         if !has_line {

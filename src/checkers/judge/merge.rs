@@ -7,10 +7,10 @@
 //! Parsing JSON takes most of the time, so each thread parses its own chunk of lines. The [`TraceReader`] must get the
 //! chunks in order. It is therefore handed from thread to thread like a baton, through a new channel for each chunk.
 
-use super::file::{JsonLine, LineOrder, TraceFile, TraceNote};
-use super::placement::Shifts;
+use super::clock_alignment::ClockShifts;
+use super::file::{JsonLine, LineOrder, LineProblem, TraceFile};
 use crate::catalog::{TraceReader, parse_line};
-use crate::conformance::{LinePreview, Location, TraceClock};
+use crate::conformance::{LinePreview, Location, WrappingClock};
 use crate::util::threads::{for_each_parallel, thread_count};
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
@@ -27,10 +27,10 @@ const MAX_THREADS: usize = 4;
 /// Gives the remaining lines of all files to the reader. The times of each file are moved by its shifts.
 pub(super) fn read_merged(
     files: &mut [TraceFile],
-    shifts: &[Shifts],
+    shifts: &[ClockShifts],
     order: LineOrder,
     reader: &mut TraceReader,
-) -> Result<(), TraceNote> {
+) -> Result<(), LineProblem> {
     let (hand_over, next_baton) = channel();
     // Sending cannot fail, because the receiver is still here.
     let _ = hand_over.send(reader);
@@ -88,7 +88,7 @@ struct Head {
 /// How far one file has been read.
 #[derive(Clone, Default)]
 struct Cursor {
-    clock: TraceClock,
+    clock: WrappingClock,
     lines: usize,
     /// The highest term in those lines, since a line may omit it.
     term: u64,
@@ -100,18 +100,18 @@ struct MergedLines<'a> {
     /// The next line of each file, or `None` at its end.
     heads: Vec<Option<Head>>,
     cursors: Vec<Cursor>,
-    shifts: &'a [Shifts],
+    shifts: &'a [ClockShifts],
     order: LineOrder,
     /// The types of message that the lines read so far have sent. The sending of other types may never be logged.
     sent_types: BTreeSet<String>,
     /// The keys of the messages that the merged lines have sent.
     sent: BTreeSet<u64>,
     /// The error that ended a file early.
-    error: Option<TraceNote>,
+    error: Option<LineProblem>,
 }
 
 impl<'a> MergedLines<'a> {
-    fn new(files: &'a mut [TraceFile], shifts: &'a [Shifts], order: LineOrder) -> MergedLines<'a> {
+    fn new(files: &'a mut [TraceFile], shifts: &'a [ClockShifts], order: LineOrder) -> MergedLines<'a> {
         let heads = files.iter().map(|_| None).collect();
         let cursors = vec![Cursor::default(); files.len()];
         let mut lines = MergedLines {
@@ -149,11 +149,11 @@ impl<'a> MergedLines<'a> {
     fn preview(&mut self, file: usize, line: &JsonLine) -> LinePreview {
         let cursor = &mut self.cursors[file];
         let preview = LinePreview::of(&line.text, &mut cursor.clock);
-        let shift = self.shifts[file].at(cursor.lines);
+        let shift = self.shifts[file].ms_at_line(cursor.lines);
 
         cursor.lines += 1;
-        cursor.term = cursor.term.max(preview.term());
-        LinePreview { time: preview.time.map(|time| time + shift), ..preview }
+        cursor.term = cursor.term.max(preview.highest_known_term());
+        LinePreview { time_ms: preview.time_ms.map(|time| time + shift), ..preview }
     }
 
     /// The next lines, each with its location. There are none at the end, or after an error.
@@ -165,9 +165,9 @@ impl<'a> MergedLines<'a> {
             && let Some(file) = self.earliest_file()
             && let Some(Head { line, preview }) = self.heads[file].take()
         {
-            self.sent.extend(preview.sent.iter().map(|message| message.key));
+            self.sent.extend(preview.sent.iter().map(|message| message.matching_hash));
             bytes += line.text.len();
-            chunk.push((Location { file: file as u16, line: line.number as u32 }, line.text));
+            chunk.push((Location { file_index: file as u16, line: line.number as u32 }, line.text));
             self.read_head(file);
         }
         chunk
@@ -176,7 +176,7 @@ impl<'a> MergedLines<'a> {
     /// The index of the file whose line comes next.
     fn earliest_file(&self) -> Option<usize> {
         let waiting_since = self.waiting_since();
-        let overtakes = |LinePreview { node, time, .. }: &LinePreview| {
+        let overtakes = |LinePreview { node, time_ms: time, .. }: &LinePreview| {
             let since = node.as_deref().and_then(|node| waiting_since.get(node));
             since.zip(*time).is_some_and(|(since, time)| time > *since)
         };
@@ -194,7 +194,7 @@ impl<'a> MergedLines<'a> {
             let head = head.as_ref()?;
             let is_held =
                 head.preview.node.as_ref().is_some_and(|node| nodes_of_earlier_files.contains(node));
-            nodes_of_earlier_files.extend(&self.files[file].held_nodes);
+            nodes_of_earlier_files.extend(&self.files[file].nodes_blocking_later_files);
             (!is_held).then_some((file, head))
         })
     }
@@ -203,7 +203,7 @@ impl<'a> MergedLines<'a> {
     fn waiting_since(&self) -> BTreeMap<&str, f64> {
         let mut times = BTreeMap::new();
         for (_, head) in self.candidates().filter(|(_, head)| self.waits_for_send(head)) {
-            if let Some((node, time)) = head.preview.node.as_deref().zip(head.preview.time) {
+            if let Some((node, time)) = head.preview.node.as_deref().zip(head.preview.time_ms) {
                 times.entry(node).and_modify(|since| *since = time.min(*since)).or_insert(time);
             }
         }
@@ -213,12 +213,12 @@ impl<'a> MergedLines<'a> {
     /// Whether a line receives a message that no line has sent yet, although the sending of its type is logged.
     fn waits_for_send(&self, head: &Head) -> bool {
         let Some(message) = &head.preview.received else { return false };
-        self.sent_types.contains(&message.kind) && !self.sent.contains(&message.key)
+        self.sent_types.contains(&message.kind) && !self.sent.contains(&message.matching_hash)
     }
 
     /// When a line may be read. One whose message has not been sent yet is put off.
     fn turn_of(&self, file: usize, head: &Head) -> Turn {
-        let time = head.preview.time;
+        let time = head.preview.time_ms;
         let waits_for_send = self.waits_for_send(head);
         let delay = if waits_for_send { MAX_CLOCK_SKEW_MS } else { 0.0 };
         Turn {

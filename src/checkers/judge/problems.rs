@@ -14,23 +14,23 @@ use std::cmp::Reverse;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Severity {
     /// A step departs from the paper in a way that endangers no guarantee.
-    Departs,
+    HarmlessDeviation,
     /// A node makes no progress.
     Stuck,
     /// A step breaks a rule that a guarantee depends on, but the trace shows no violation.
-    Unsafe,
+    BreaksSafetyRule,
     /// The trace shows that a guarantee is violated.
-    Violates,
+    ViolatesGuarantee,
 }
 
 impl Severity {
     /// Its name in JSON.
     pub fn name(self) -> &'static str {
         match self {
-            Severity::Departs => "departs",
+            Severity::HarmlessDeviation => "departs",
             Severity::Stuck => "no-progress",
-            Severity::Unsafe => "unsafe",
-            Severity::Violates => "violates",
+            Severity::BreaksSafetyRule => "unsafe",
+            Severity::ViolatesGuarantee => "violates",
         }
     }
 }
@@ -89,7 +89,7 @@ impl WrongStepGroups {
     }
 
     pub fn has_unsafe(&self) -> bool {
-        self.groups.iter().any(|group| Problem::Steps(group).severity() >= Severity::Unsafe)
+        self.groups.iter().any(|group| Problem::Steps(group).severity() >= Severity::BreaksSafetyRule)
     }
 
     pub fn add(&mut self, mut step: IrregularStep) {
@@ -129,7 +129,7 @@ impl WrongStepGroups {
     }
 
     /// These steps and the other findings, with the worst first.
-    pub fn ranked_with<'a>(&'a self, findings: &'a [Finding]) -> Vec<Problem<'a>> {
+    pub fn problems_worst_first<'a>(&'a self, findings: &'a [Finding]) -> Vec<Problem<'a>> {
         let mut problems: Vec<_> = self.groups.iter().map(Problem::Steps).collect();
         problems.extend(findings.iter().map(Problem::Finding));
         problems.sort_by_key(|problem| (Reverse(problem.severity()), problem.step()));
@@ -147,11 +147,11 @@ pub(super) enum Problem<'a> {
 impl Problem<'_> {
     pub fn severity(self) -> Severity {
         match self {
-            Problem::Steps(group) if !group.violations.is_empty() => Severity::Violates,
-            Problem::Steps(group) if group.first.risk().is_unsafe() => Severity::Unsafe,
+            Problem::Steps(group) if !group.violations.is_empty() => Severity::ViolatesGuarantee,
+            Problem::Steps(group) if group.first.risk().is_unsafe() => Severity::BreaksSafetyRule,
             Problem::Finding(finding) if finding.is_stuck() => Severity::Stuck,
-            Problem::Finding(finding) if finding.is_stale_read() => Severity::Violates,
-            Problem::Steps(_) | Problem::Finding(_) => Severity::Departs,
+            Problem::Finding(finding) if finding.is_stale_read() => Severity::ViolatesGuarantee,
+            Problem::Steps(_) | Problem::Finding(_) => Severity::HarmlessDeviation,
         }
     }
 

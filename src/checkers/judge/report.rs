@@ -8,7 +8,7 @@
 //! to blame, which may be the sender of its message. A *violation* is a guarantee of Raft that no longer holds, and a
 //! `Reason` names a rule that a step has followed or broken.
 
-use super::input::TraceNote;
+use super::input::LineProblem;
 use super::problems::{Problem, Severity, WrongSteps};
 use super::settlement::{describe_doubts, likely_result};
 use super::verdict::{Judgement, VerdictKind};
@@ -67,7 +67,7 @@ impl Judgement {
     fn describe_missing_line(&self, step: &IrregularStep, catalog: &MessageCatalog) -> String {
         let suspicion = step.broken_rule().filter(|reason| reason.bug == Some(&SUSPECTED_VIOLATION));
         let key = suspicion.map(|reason| reason.argument("missing").to_string());
-        let key = if step.lacks_acknowledgment() && self.recording.lacks_replies {
+        let key = if step.advances_index_without_acks() && self.recording.lacks_append_replies {
             "judge.missing-answer"
         } else {
             key.as_deref().unwrap_or("judge.missing-change")
@@ -90,8 +90,8 @@ impl Judgement {
     }
 
     fn describe_finding(&self, finding: &Finding, catalog: &MessageCatalog) -> String {
-        let mut values = finding.values.clone();
-        values.push(("since", Datum::from(self.location_of(finding.since))));
+        let mut values = finding.message_values.clone();
+        values.push(("since", Datum::from(self.location_of(finding.stuck_since_step))));
         let text = self.recording.with_recorded_names(&catalog.fill(finding.key, &values));
         format!("{text} [{}, {}]", finding.rule.name, finding.rule.citation)
     }
@@ -99,7 +99,7 @@ impl Judgement {
     /// The notes about the input. With an assumed order, those that may be due to that order are left out.
     fn describe_notes(&self, catalog: &MessageCatalog) -> Vec<String> {
         let mut lines = Vec::from_iter(self.describe_assumed_order(catalog));
-        for TraceNote { file, line, diagnostic: error, prevents_checks } in &self.notes {
+        for LineProblem { file, line, diagnostic: error, prevents_checks } in &self.notes {
             if *prevents_checks || self.assumed_order.is_none() {
                 lines.push(format!("{file}:{line}: {}", describe::diagnostic(error, catalog)));
             }
@@ -109,17 +109,18 @@ impl Judgement {
 
     /// Names two lines of a node whose order is uncertain, and says how to settle it.
     pub fn describe_assumed_order(&self, catalog: &MessageCatalog) -> Option<String> {
-        let AssumedOrder { node, earlier, step } = self.assumed_order?;
-        let name = self.recording.names[node.index()].clone();
-        let place = format!("{}:{}", self.recording.files[usize::from(earlier.file)], earlier.line);
+        let AssumedOrder { node, first_line, second_line_step } = self.assumed_order?;
+        let name = self.recording.node_names[node.index()].clone();
+        let place =
+            format!("{}:{}", self.recording.files[usize::from(first_line.file_index)], first_line.line);
 
         let text = catalog.fill("judge.assumed-order", &[("node", name.into()), ("place", place.into())]);
-        Some(self.line_at(step, &text))
+        Some(self.line_at(second_line_step, &text))
     }
 
     /// Names the call that the adapter seems to lack, if that may explain the inconclusive steps.
-    pub fn describe_missing_call(&self, catalog: &MessageCatalog) -> Option<String> {
-        let first = self.inconclusive_steps().first().filter(|_| self.recording.lacks_replies)?;
+    pub fn describe_missing_adapter_call(&self, catalog: &MessageCatalog) -> Option<String> {
+        let first = self.inconclusive_steps().first().filter(|_| self.recording.lacks_append_replies)?;
         Some(self.line_at(first.number, &catalog.fill("judge.no-replies", &[])))
     }
 
@@ -136,13 +137,13 @@ impl Judgement {
 
     /// The first line of a report without a wrong step or a finding.
     fn headline(&self, catalog: &MessageCatalog) -> String {
-        let count = self.recording.lines();
+        let count = self.recording.step_line_count();
         let key = if count == 0 {
             "judge.nothing"
         } else {
             match self.plain_outcome() {
                 VerdictKind::Correct => "judge.right",
-                VerdictKind::Incomplete => "judge.inconclusive",
+                VerdictKind::Inconclusive => "judge.inconclusive",
                 VerdictKind::Unchecked => "judge.unread",
                 // A run that is stuck or wrong has a problem to report, and gets no headline.
                 VerdictKind::PartlyChecked | VerdictKind::Stuck | VerdictKind::Wrong => "judge.partly",
@@ -153,7 +154,7 @@ impl Judgement {
 
     /// Both readings of each inconclusive step: a line is missing, or the step is wrong.
     fn inconclusive_lines(&self, catalog: &MessageCatalog) -> Vec<String> {
-        let mut lines = Vec::from_iter(self.describe_missing_call(catalog));
+        let mut lines = Vec::from_iter(self.describe_missing_adapter_call(catalog));
         for step in &self.inconclusive {
             let heading =
                 catalog.fill("judge.missing", &[("event", self.describe_event(step, catalog).into())]);
@@ -179,7 +180,7 @@ impl Judgement {
             Some(_) if step.culprit() == step.node => "judge.wrong",
             Some(_) => "judge.wrong-sender",
         };
-        let culprit = self.recording.names[step.culprit().index()].clone();
+        let culprit = self.recording.node_names[step.culprit().index()].clone();
         let heading = catalog
             .fill(key, &[("event", self.describe_event(step, catalog).into()), ("node", culprit.into())]);
 
@@ -207,9 +208,9 @@ impl Judgement {
     fn consequence(&self, group: &WrongSteps, catalog: &MessageCatalog) -> String {
         let risk = catalog.fill(group.first.risk().key(), &[]);
         match Problem::Steps(group).severity() {
-            Severity::Violates => catalog.fill("judge.violates", &[]),
+            Severity::ViolatesGuarantee => catalog.fill("judge.violates", &[]),
             // This sentence says that no guarantee was violated, so it must hold for the whole run.
-            Severity::Unsafe if self.severity() != Some(Severity::Violates) => {
+            Severity::BreaksSafetyRule if self.severity() != Some(Severity::ViolatesGuarantee) => {
                 catalog.fill("judge.unsafe", &[("risk", risk.into())])
             }
             _ => risk,
@@ -220,9 +221,9 @@ impl Judgement {
     fn finding_lines(&self, finding: &Finding, catalog: &MessageCatalog) -> Vec<String> {
         let mut lines = vec![self.line_at(finding.step, &self.describe_finding(finding, catalog))];
         match Problem::Finding(finding).severity() {
-            Severity::Violates => lines.push(indented(&catalog.fill("judge.violates-read", &[]))),
-            Severity::Departs => lines.push(indented(&catalog.fill(Risk::Nothing.key(), &[]))),
-            Severity::Stuck | Severity::Unsafe => {}
+            Severity::ViolatesGuarantee => lines.push(indented(&catalog.fill("judge.violates-read", &[]))),
+            Severity::HarmlessDeviation => lines.push(indented(&catalog.fill(Risk::Nothing.key(), &[]))),
+            Severity::Stuck | Severity::BreaksSafetyRule => {}
         }
         lines
     }
@@ -238,10 +239,10 @@ impl Judgement {
     }
 
     /// The report. Its first line gives the verdict.
-    pub fn lines(&self, catalog: &MessageCatalog) -> Vec<String> {
+    pub fn report_lines(&self, catalog: &MessageCatalog) -> Vec<String> {
         let mut lines = match self.plain_outcome() {
             _ if self.doubts.is_empty() => return self.plain_lines(catalog),
-            VerdictKind::Incomplete => self.plain_lines(catalog),
+            VerdictKind::Inconclusive => self.plain_lines(catalog),
             verdict => {
                 let likely = catalog.format(&likely_result(verdict));
                 vec![catalog.fill("undecided.headline", &[("text", likely.into())])]
@@ -275,7 +276,7 @@ impl Judgement {
         for (name, steps) in &self.allowed {
             let text =
                 catalog.fill("judge.allowed", &[("name", (*name).into()), ("count", steps.count.into())]);
-            lines.push(self.line_at(steps.first, &text));
+            lines.push(self.line_at(steps.first_step, &text));
         }
         lines.extend(self.describe_notes(catalog));
         lines

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 /// The options that give a verdict to all runs of an inconclusive trace.
 #[derive(Clone, Debug)]
-pub(crate) struct Settlement {
+pub(crate) struct OptionsForVerdict {
     /// The verdict with these options.
     pub verdict: VerdictKind,
     pub assumptions: BTreeSet<Assumption>,
@@ -15,10 +15,10 @@ pub(crate) struct Settlement {
     pub needs_strict: bool,
 }
 
-impl Settlement {
+impl OptionsForVerdict {
     /// Returns `None` if the runs have a verdict, or if no option can give them one.
-    pub fn of(runs: &[Judgement]) -> Option<Settlement> {
-        if runs.iter().map(Judgement::outcome).max()? != VerdictKind::Incomplete {
+    pub fn of(runs: &[Judgement]) -> Option<OptionsForVerdict> {
+        if runs.iter().map(Judgement::verdict).max()? != VerdictKind::Inconclusive {
             return None;
         }
 
@@ -26,13 +26,17 @@ impl Settlement {
         let plain_verdict = runs.iter().map(Judgement::plain_outcome).max()?;
         let verdict = if needs_strict { VerdictKind::Wrong } else { plain_verdict };
         let doubts = runs.iter().flat_map(|run| &run.doubts);
-        let assumptions = doubts.map(Doubt::assumption).collect();
+        let assumptions = doubts.map(Doubt::resolving_assumption).collect();
 
-        (verdict != VerdictKind::Incomplete).then_some(Settlement { verdict, assumptions, needs_strict })
+        (verdict != VerdictKind::Inconclusive).then_some(OptionsForVerdict {
+            verdict,
+            assumptions,
+            needs_strict,
+        })
     }
 
     /// The options of both, for a command that judges both traces.
-    pub fn and(mut self, other: Settlement) -> Settlement {
+    pub fn and(mut self, other: OptionsForVerdict) -> OptionsForVerdict {
         self.verdict = self.verdict.max(other.verdict);
         self.assumptions.extend(other.assumptions);
         self.needs_strict |= other.needs_strict;
@@ -45,7 +49,7 @@ pub(crate) fn likely_result(verdict: VerdictKind) -> UiText {
     UiText::plain(match verdict {
         VerdictKind::Correct | VerdictKind::PartlyChecked => "judge.likely-right",
         VerdictKind::Stuck => "judge.likely-stuck",
-        VerdictKind::Incomplete | VerdictKind::Unchecked | VerdictKind::Wrong => "judge.likely-wrong",
+        VerdictKind::Inconclusive | VerdictKind::Unchecked | VerdictKind::Wrong => "judge.likely-wrong",
     })
 }
 
@@ -54,7 +58,7 @@ pub(crate) fn describe_doubts(runs: &[Judgement]) -> Vec<UiText> {
     let mut kinds = BTreeSet::new();
     let mut texts = Vec::new();
     for run in runs {
-        let new_doubts = run.doubts.iter().filter(|doubt| kinds.insert(doubt.assumption()));
+        let new_doubts = run.doubts.iter().filter(|doubt| kinds.insert(doubt.resolving_assumption()));
         texts.extend(new_doubts.map(|doubt| run.describe_doubt(doubt)));
     }
 
@@ -72,7 +76,7 @@ impl Judgement {
         match doubt {
             Doubt::SeparateRuns { file } => UiText::plain("judge.doubt-runs").with("file", file.clone()),
             Doubt::MissingNodes(nodes) => {
-                let names = nodes.iter().map(|node| &self.recording.names[node.index()]);
+                let names = nodes.iter().map(|node| &self.recording.node_names[node.index()]);
                 let text = UiText::plain("judge.doubt-nodes").with("names", Datum::texts(names));
                 text.with("place", self.start_location())
             }

@@ -10,10 +10,10 @@
 
 use super::doubts::{Assumption, Doubt};
 use super::file::NamedPath;
-use super::input::{self, Input, NotedRun, TraceNote};
+use super::input::{self, LineProblem, RunWithProblems, TraceFiles};
 use super::problems::{Problem, Severity, WrongStepGroups};
 use crate::catalog::{Finding, IrregularStep, Recording, Replay, Setup};
-use crate::conformance::{AssumedOrder, FieldGap, Renames};
+use crate::conformance::{AssumedOrder, Renames, UnknownFields};
 use crate::i18n::MessageCatalog;
 use crate::model::rule::SUSPECTED_VIOLATION;
 use crate::model::{Datum, Diagnostic, ErrorKind, NodeId, Profile};
@@ -31,7 +31,7 @@ const MAX_INCONCLUSIVE_STEPS: usize = 3;
 #[derive(Debug)]
 pub(crate) enum JudgeError {
     /// One of its lines is to blame.
-    InLine(TraceNote),
+    InLine(LineProblem),
     Other(Diagnostic),
 }
 
@@ -62,32 +62,32 @@ pub(crate) enum Purpose {
     Report,
     /// The choice of the run and the reading for the lab. A saved run names only its files, so this choice must never
     /// change. It therefore counts a fixed majority even after a change of members.
-    Replay,
+    OpenInLab,
 }
 
 /// The user's choices for `synod judge`.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct JudgeOptions {
     /// Rules and guarantees that may be violated.
-    pub allowed: Vec<String>,
+    pub allowed_violations: Vec<String>,
     /// Whether steps that a missing line could explain also count as errors.
     pub strict: bool,
     pub renames: Renames,
-    pub accepted: BTreeSet<Assumption>,
+    pub accepted_assumptions: BTreeSet<Assumption>,
     pub purpose: Purpose,
 }
 
 impl JudgeOptions {
     fn for_replay() -> JudgeOptions {
-        JudgeOptions { purpose: Purpose::Replay, ..JudgeOptions::default() }
+        JudgeOptions { purpose: Purpose::OpenInLab, ..JudgeOptions::default() }
     }
 
     fn accepts(&self, assumption: Assumption) -> bool {
-        self.accepted.contains(&assumption)
+        self.accepted_assumptions.contains(&assumption)
     }
 
     fn allows(&self, name: &str) -> bool {
-        self.allowed.iter().any(|allowed| allowed == name)
+        self.allowed_violations.iter().any(|allowed| allowed == name)
     }
 }
 
@@ -99,7 +99,7 @@ pub(crate) enum VerdictKind {
     /// No error was found, but some steps could not be checked.
     PartlyChecked,
     /// A missing line, or another order of the lines, could explain the wrong step, or there is a [`Doubt`].
-    Incomplete,
+    Inconclusive,
     /// Nothing could be checked.
     Unchecked,
     /// No step is wrong, but a node makes no progress.
@@ -113,11 +113,11 @@ impl VerdictKind {
     }
 
     /// The catalog key of its name.
-    pub fn key(self) -> &'static str {
+    pub fn name_key(self) -> &'static str {
         match self {
             VerdictKind::Correct => "judge.is-right",
             VerdictKind::PartlyChecked => "judge.is-partly",
-            VerdictKind::Incomplete => "judge.is-incomplete",
+            VerdictKind::Inconclusive => "judge.is-incomplete",
             VerdictKind::Unchecked => "judge.is-unread",
             VerdictKind::Stuck => "judge.is-no-progress",
             VerdictKind::Wrong => "judge.is-wrong",
@@ -129,7 +129,7 @@ impl VerdictKind {
         match self {
             VerdictKind::Correct => "right",
             VerdictKind::PartlyChecked => "partly",
-            VerdictKind::Incomplete => "incomplete",
+            VerdictKind::Inconclusive => "incomplete",
             VerdictKind::Unchecked => "unread",
             VerdictKind::Stuck => "no-progress",
             VerdictKind::Wrong => "wrong",
@@ -141,7 +141,7 @@ impl VerdictKind {
 #[derive(Debug)]
 pub(super) struct AllowedSteps {
     /// The number of the first step.
-    pub first: u64,
+    pub first_step: u64,
     pub count: u64,
 }
 
@@ -158,7 +158,7 @@ pub(crate) struct Judgement {
     pub(super) findings: Vec<Finding>,
     /// By the name of the rule or guarantee.
     pub(super) allowed: BTreeMap<&'static str, AllowedSteps>,
-    pub(super) notes: Vec<TraceNote>,
+    pub(super) notes: Vec<LineProblem>,
     /// Set if the verdict would rest on an order of lines that the trace does not prove.
     pub(super) assumed_order: Option<AssumedOrder>,
     /// The number of the first step that counts only if the members have not changed.
@@ -166,7 +166,7 @@ pub(crate) struct Judgement {
     /// If there are any, the verdict is withheld.
     pub(super) doubts: Vec<Doubt>,
     /// Whether the lab reads the lines in the same order.
-    pub is_replayed: bool,
+    pub has_same_order_as_lab: bool,
 }
 
 impl IrregularStep {
@@ -186,43 +186,43 @@ pub(crate) fn judge(files: &[NamedPath], options: &JudgeOptions) -> Result<Vec<J
     Ok(runs)
 }
 
-fn judge_runs(runs: Vec<NotedRun>, options: &JudgeOptions) -> Result<Vec<Judgement>, Diagnostic> {
+fn judge_runs(runs: Vec<RunWithProblems>, options: &JudgeOptions) -> Result<Vec<Judgement>, Diagnostic> {
     runs.into_iter().map(|(recording, notes)| Judgement::check(Arc::new(recording), notes, options)).collect()
 }
 
 /// Checks a trace in memory, which may show only a part of each run. The result of a run is `right`, `partly`,
 /// `incomplete`, `unread`, `no-progress` or `wrong`, with messages.
-pub fn of_text(
+pub fn judge_text(
     name: &str,
     text: &str,
     catalog: &MessageCatalog,
 ) -> Result<Vec<(&'static str, Vec<String>)>, Diagnostic> {
     let runs = input::runs_of_text(name, text).map_err(|note| *note.diagnostic)?;
-    let accepted = BTreeSet::from([Assumption::MissingNodes, Assumption::NoLeader]);
-    let options = JudgeOptions { accepted, ..JudgeOptions::default() };
+    let accepted_assumptions = BTreeSet::from([Assumption::MissingNodes, Assumption::NoLeader]);
+    let options = JudgeOptions { accepted_assumptions, ..JudgeOptions::default() };
 
     let mut judgements = judge_runs(runs, &options)?;
     judgements.iter_mut().for_each(|run| run.finish(&options));
-    Ok(judgements.iter().map(|run| (run.outcome().name(), run.lines(catalog))).collect())
+    Ok(judgements.iter().map(|run| (run.verdict().name(), run.report_lines(catalog))).collect())
 }
 
 /// The worst run of a trace, set to open at its worst problem.
-pub(crate) fn open(files: &[String]) -> Result<Recording, JudgeError> {
+pub(crate) fn worst_run(files: &[String]) -> Result<Recording, JudgeError> {
     Ok(run_to_show(files)?.into_focused_recording())
 }
 
-/// Like [`open`], but also returns the lines of the run's report.
-pub(crate) fn open_with_report(
+/// Like [`worst_run`], but also returns the lines of the run's report.
+pub(crate) fn worst_run_with_report(
     files: &[String],
     catalog: &MessageCatalog,
 ) -> Result<(Recording, Vec<String>), Diagnostic> {
     let run = run_to_show(files).map_err(JudgeError::into_diagnostic)?;
-    let lines = run.lines(catalog);
+    let lines = run.report_lines(catalog);
     Ok((run.into_focused_recording(), lines))
 }
 
 /// The position of the first run with the most serious result.
-pub(crate) fn worst_of(runs: &[Judgement]) -> usize {
+pub(crate) fn index_of_worst(runs: &[Judgement]) -> usize {
     first_highest(runs, Judgement::rank)
 }
 
@@ -232,7 +232,7 @@ fn run_to_show(names: &[String]) -> Result<Judgement, JudgeError> {
     worst_as_read(runs).map_err(JudgeError::Other)
 }
 
-/// The worst of the runs that were checked for [`Purpose::Replay`], with the verdict that a report would give it.
+/// The worst of the runs that were checked for [`Purpose::OpenInLab`], with the verdict that a report would give it.
 fn worst_as_read(mut runs: Vec<Judgement>) -> Result<Judgement, Diagnostic> {
     let worst = first_highest(&runs, |run| {
         let severity = run.plain_problems().first().map(|problem| problem.severity());
@@ -241,7 +241,7 @@ fn worst_as_read(mut runs: Vec<Judgement>) -> Result<Judgement, Diagnostic> {
     let mut run = runs.swap_remove(worst);
 
     let options = JudgeOptions::default();
-    if run.recording.first_change_of_members.is_some() {
+    if run.recording.first_member_change_step.is_some() {
         let Judgement { recording, notes, assumed_order, doubts, .. } = run;
         run = Judgement { assumed_order, doubts, ..Judgement::check(recording, notes, &options)? };
     }
@@ -255,10 +255,10 @@ fn first_highest<K: Ord>(runs: &[Judgement], rank: impl Fn(&Judgement) -> K) -> 
 
 /// Opens a comma-separated list of files, as in a `cluster` command. They hold one run, and a saved run relies on
 /// their order.
-pub fn read(names: &str) -> Result<Recording, Diagnostic> {
+pub fn read_single_run(names: &str) -> Result<Recording, Diagnostic> {
     let options = JudgeOptions::for_replay();
     let files: Vec<NamedPath> = names.split(',').map(NamedPath::new).collect();
-    let input = Input::open(&files, &options.renames).map_err(|note| *note.diagnostic)?;
+    let input = TraceFiles::open(&files, &options.renames).map_err(|note| *note.diagnostic)?;
 
     let runs = reading::choose(input, &options).map_err(JudgeError::into_diagnostic)?;
     Ok(worst_as_read(runs)?.into_focused_recording())
@@ -278,11 +278,11 @@ impl Judgement {
     /// Checks each recorded step. `notes` are the notes from reading the file.
     fn check(
         recording: Arc<Recording>,
-        notes: Vec<TraceNote>,
+        notes: Vec<LineProblem>,
         options: &JudgeOptions,
     ) -> Result<Judgement, Diagnostic> {
         let setup = Setup::of_recording(recording.clone())?;
-        check_names(&options.allowed, setup.profile())?;
+        check_names(&options.allowed_violations, setup.profile())?;
         let mut run = Judgement {
             recording: recording.clone(),
             profile: setup.profile(),
@@ -295,21 +295,21 @@ impl Judgement {
             assumed_order: None,
             excused_by_members: None,
             doubts: Vec::new(),
-            is_replayed: true,
+            has_same_order_as_lab: true,
         };
 
         let mut replay = Replay::new(&recording, setup.config);
         run.add_steps(&mut replay, options);
-        for finding in replay.findings() {
+        for finding in replay.liveness_findings() {
             let is_in_doubt = run.is_in_doubt(finding.step) && !finding.is_stale_read();
             if options.allows(finding.rule.name) || is_in_doubt {
                 continue;
             }
-            if options.purpose == Purpose::Report && recording.may_be_found_due_to_members(&finding) {
+            if options.purpose == Purpose::Report && recording.may_be_found_by_member_change(&finding) {
                 run.excused_by_members.get_or_insert(finding.step);
                 continue;
             }
-            match recording.gap_behind(finding.step) {
+            match recording.unknown_fields_affecting(finding.step) {
                 Some(gap) => run.note_gap(gap),
                 None => run.findings.push(finding),
             }
@@ -322,18 +322,18 @@ impl Judgement {
         if self.outcome_as_read() > VerdictKind::PartlyChecked {
             self.note_nulls();
         }
-        if let Some(step) = self.recording.first_change_of_members {
+        if let Some(step) = self.recording.first_member_change_step {
             self.note_change_of_members(step);
         }
 
         let mut doubts = Vec::new();
         if self.is_right() {
-            let missing = self.recording.missing_nodes();
+            let missing = self.recording.unrecorded_nodes();
             doubts.extend((!missing.is_empty()).then_some(Doubt::MissingNodes(missing)));
             doubts.extend((!self.recording.has_leader_or_entry()).then_some(Doubt::NoLeader));
             doubts.extend(self.excused_by_members.map(|step| Doubt::Members { step }));
         }
-        doubts.retain(|doubt| !options.accepts(doubt.assumption()));
+        doubts.retain(|doubt| !options.accepts(doubt.resolving_assumption()));
         self.doubts.extend(doubts);
     }
 
@@ -341,7 +341,7 @@ impl Judgement {
     fn note_change_of_members(&mut self, step: u64) {
         let (file, line) = self.recording.location(step);
         let diagnostic = Box::new(Diagnostic::from_key("error.record-members"));
-        self.notes.push(TraceNote {
+        self.notes.push(LineProblem {
             file: file.into(),
             line: line as usize,
             diagnostic,
@@ -357,11 +357,11 @@ impl Judgement {
     /// Points out the values of `null` in the states, on which a finding may rest.
     fn note_nulls(&mut self) {
         for (name, location) in self.recording.null_fields().into_iter().rev() {
-            let file = self.recording.files[usize::from(location.file)].clone();
+            let file = self.recording.files[usize::from(location.file_index)].clone();
             let error = Box::new(Diagnostic::about_word("error.record-null", name));
             self.notes.insert(
                 0,
-                TraceNote { file, line: location.line as usize, diagnostic: error, prevents_checks: false },
+                LineProblem { file, line: location.line as usize, diagnostic: error, prevents_checks: false },
             );
         }
     }
@@ -392,11 +392,12 @@ impl Judgement {
     /// Whether the step with this number follows an inconclusive one in a trace that lacks all replies to AppendEntries.
     /// What the leader knew is then uncertain, and so is nearly all that follows from it.
     fn is_in_doubt(&self, step: u64) -> bool {
-        self.recording.lacks_replies && self.inconclusive.first().is_some_and(|first| first.number <= step)
+        self.recording.lacks_append_replies
+            && self.inconclusive.first().is_some_and(|first| first.number <= step)
     }
 
     /// Notes that a message lacks a field, and that a step could therefore not be judged.
-    fn note_gap(&mut self, gap: FieldGap) {
+    fn note_gap(&mut self, gap: UnknownFields) {
         let error = Box::new(gap.describe("error.record-missing"));
         if self.notes.iter().any(|note| note.diagnostic.message == error.message) {
             return;
@@ -404,10 +405,10 @@ impl Judgement {
 
         // This replaces the milder note that omitted fields were taken for zero.
         self.notes.retain(|note| !note.diagnostic.is(ErrorKind::FieldsTakenForZero));
-        let file = self.recording.files[usize::from(gap.location.file)].clone();
+        let file = self.recording.files[usize::from(gap.location.file_index)].clone();
         self.notes.insert(
             0,
-            TraceNote { file, line: gap.location.line as usize, diagnostic: error, prevents_checks: true },
+            LineProblem { file, line: gap.location.line as usize, diagnostic: error, prevents_checks: true },
         );
     }
 
@@ -417,7 +418,7 @@ impl Judgement {
     /// Removes the excused violations from the step. Returns whether its broken rule still counts.
     fn apply_excuses(&mut self, step: &mut IrregularStep, options: &JudgeOptions) -> RuleBreach {
         if step.broken_rule().is_some()
-            && let Some(gap) = self.recording.gap_behind(step.number)
+            && let Some(gap) = self.recording.unknown_fields_affecting(step.number)
         {
             self.note_gap(gap);
             step.reasons.clear();
@@ -436,7 +437,9 @@ impl Judgement {
             step.reasons.clear();
             return RuleBreach::None;
         }
-        if options.purpose == Purpose::Report && self.recording.may_be_due_to_members(step.number, reason) {
+        if options.purpose == Purpose::Report
+            && self.recording.may_be_due_to_member_change(step.number, reason)
+        {
             self.excused_by_members.get_or_insert(step.number);
             step.reasons.clear();
             return RuleBreach::None;
@@ -451,12 +454,12 @@ impl Judgement {
 
     /// Counts a step that violates the allowed rule or guarantee with this name.
     fn count_allowed(&mut self, name: &'static str, step: u64) {
-        self.allowed.entry(name).or_insert(AllowedSteps { first: step, count: 0 }).count += 1;
+        self.allowed.entry(name).or_insert(AllowedSteps { first_step: step, count: 0 }).count += 1;
     }
 
     /// The verdict on the run.
-    pub fn outcome(&self) -> VerdictKind {
-        if self.doubts.is_empty() { self.plain_outcome() } else { VerdictKind::Incomplete }
+    pub fn verdict(&self) -> VerdictKind {
+        if self.doubts.is_empty() { self.plain_outcome() } else { VerdictKind::Inconclusive }
     }
 
     /// The verdict if none of the doubts applies.
@@ -464,7 +467,7 @@ impl Judgement {
         match self.assumed_order {
             None => self.outcome_as_read(),
             Some(_) if self.has_unread_lines() => VerdictKind::Unchecked,
-            Some(_) => VerdictKind::Incomplete,
+            Some(_) => VerdictKind::Inconclusive,
         }
     }
 
@@ -482,7 +485,7 @@ impl Judgement {
         } else if self.recording.steps().is_empty() || self.has_unread_lines() {
             VerdictKind::Unchecked
         } else if !self.inconclusive.is_empty() {
-            VerdictKind::Incomplete
+            VerdictKind::Inconclusive
         } else if self.recording.is_partly_checked {
             VerdictKind::PartlyChecked
         } else {
@@ -492,14 +495,14 @@ impl Judgement {
 
     /// Whether the verdict is inconclusive because a line may be missing, and it is not certain that some are.
     pub fn may_lack_line(&self) -> bool {
-        self.plain_outcome() == VerdictKind::Incomplete
+        self.plain_outcome() == VerdictKind::Inconclusive
             && self.assumed_order.is_none()
-            && !self.recording.lacks_replies
+            && !self.recording.lacks_append_replies
     }
 
     /// Orders runs from the best to the worst.
     fn rank(&self) -> (Option<Severity>, VerdictKind) {
-        (self.severity(), self.outcome())
+        (self.severity(), self.verdict())
     }
 
     /// Whether no step is wrong or inconclusive.
@@ -508,7 +511,7 @@ impl Judgement {
     }
 
     fn may_have_lines_out_of_order(&self) -> bool {
-        self.recording.has_assumed_pause
+        self.recording.reads_clock_jump_as_pause
             || self.notes.iter().any(|note| note.diagnostic.is(ErrorKind::LinesOutOfOrder))
     }
 
@@ -519,7 +522,11 @@ impl Judgement {
 
     /// The problems if none of the doubts applies.
     fn plain_problems(&self) -> Vec<Problem<'_>> {
-        if self.assumed_order.is_some() { Vec::new() } else { self.wrong.ranked_with(&self.findings) }
+        if self.assumed_order.is_some() {
+            Vec::new()
+        } else {
+            self.wrong.problems_worst_first(&self.findings)
+        }
     }
 
     fn worst_problem(&self) -> Option<Problem<'_>> {
@@ -542,7 +549,7 @@ impl Judgement {
     }
 
     fn rule_as_read(&self) -> Option<&'static str> {
-        if let Some(problem) = self.wrong.ranked_with(&self.findings).first() {
+        if let Some(problem) = self.wrong.problems_worst_first(&self.findings).first() {
             return problem.rule().or(problem.guarantee(self.profile));
         }
         let step = self.inconclusive.first()?;
@@ -559,7 +566,7 @@ impl Judgement {
         let problems = self.problems();
         let Some(&worst) = problems.first() else {
             if let Some(order) = self.assumed_order {
-                return Some((order.step, "judge.lab-order"));
+                return Some((order.second_line_step, "judge.lab-order"));
             }
             return self.inconclusive.first().map(|step| (step.number, "judge.lab-missing"));
         };
@@ -578,11 +585,11 @@ impl Judgement {
     /// The trace, set to open at the worst problem.
     fn into_focused_recording(mut self) -> Recording {
         let opening_step = self.focus();
-        let doubt_notice = self.doubts.first().map(Doubt::notice);
+        let doubt_notice = self.doubts.first().map(Doubt::notice_key);
 
         let mut recording = std::mem::take(self.recording_mut());
         recording.opening_step = opening_step;
-        recording.doubt_notice = doubt_notice;
+        recording.undecided_notice_key = doubt_notice;
         recording.use_own_names();
         recording
     }

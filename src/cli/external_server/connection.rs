@@ -5,7 +5,7 @@
 //! cause.
 
 use super::process::ServerProcess;
-use super::{ProgramLanguage, ServerCommand, replay_command};
+use super::{ProgramLanguage, ServerCommand, command_to_resend};
 use crate::model::{ErrorKind, ProgramError, UiText};
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -45,7 +45,7 @@ impl Connection {
 
     /// Sends a request on its own and waits for the response.
     pub fn ask(&mut self, request: &str) -> Response {
-        self.finish_batch()?;
+        self.await_prefetched()?;
         self.ask_process(request).map_err(|error| self.fail(error, request))
     }
 
@@ -63,7 +63,7 @@ impl Connection {
     /// Adds a request to the pipeline. It begins a new batch if the current one is answered or full.
     fn send(&mut self, key: u128, request: &str) -> Result<(), UiText> {
         if self.waiting.is_empty() || self.batch.len() >= MAX_BATCH {
-            self.finish_batch()?;
+            self.await_prefetched()?;
         }
 
         let sent = self.running_process().and_then(|process| process.send(request));
@@ -88,13 +88,13 @@ impl Connection {
     }
 
     /// Waits for the responses to all prefetched requests, and checks that there are no more.
-    pub fn finish_batch(&mut self) -> Result<(), UiText> {
+    pub fn await_prefetched(&mut self) -> Result<(), UiText> {
         while !self.waiting.is_empty() {
             self.receive()?;
         }
         if !self.batch.is_empty()
             && let Some(process) = &self.process
-            && let Err(error) = process.expect_silence()
+            && let Err(error) = process.expect_no_extra_response()
         {
             return Err(self.fail_batch(error, self.batch.len() - 1));
         }
@@ -148,8 +148,8 @@ impl Connection {
         self.process = None;
         self.batch.clear();
 
-        let print_example = ProgramLanguage::of(self.command()).stderr_example;
-        let error = error.with("how", print_example).with("case", replay_command(request, self.command()));
+        let print_example = ProgramLanguage::of(self.command()).debug_print_example;
+        let error = error.with("how", print_example).with("case", command_to_resend(request, self.command()));
         for key in self.waiting.drain(..) {
             self.ready.push_back((key, Err(error.clone())));
         }

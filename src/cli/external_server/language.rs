@@ -12,7 +12,7 @@ pub struct ProgramLanguage {
     /// The same on Windows, if it differs.
     run_on_windows: Option<&'static str>,
     /// How to print to standard error.
-    pub stderr_example: &'static str,
+    pub debug_print_example: &'static str,
     /// Whether file names are written like classes: `Raft.java`.
     is_class: bool,
 }
@@ -23,7 +23,7 @@ pub static LANGUAGES: &[ProgramLanguage] = &[
         extension: "py",
         run: "python3 FILE",
         run_on_windows: Some("python FILE"),
-        stderr_example: r#"print("here", file=sys.stderr)"#,
+        debug_print_example: r#"print("here", file=sys.stderr)"#,
         is_class: false,
     },
     ProgramLanguage {
@@ -31,7 +31,7 @@ pub static LANGUAGES: &[ProgramLanguage] = &[
         extension: "js",
         run: "node FILE",
         run_on_windows: None,
-        stderr_example: r#"console.error("here")"#,
+        debug_print_example: r#"console.error("here")"#,
         is_class: false,
     },
     ProgramLanguage {
@@ -39,7 +39,7 @@ pub static LANGUAGES: &[ProgramLanguage] = &[
         extension: "go",
         run: "go run FILE",
         run_on_windows: None,
-        stderr_example: r#"fmt.Fprintln(os.Stderr, "here")"#,
+        debug_print_example: r#"fmt.Fprintln(os.Stderr, "here")"#,
         is_class: false,
     },
     ProgramLanguage {
@@ -47,7 +47,7 @@ pub static LANGUAGES: &[ProgramLanguage] = &[
         extension: "rs",
         run: "rustc -O FILE && ./NAME",
         run_on_windows: Some(r"rustc -O FILE && .\NAME.exe"),
-        stderr_example: r#"eprintln!("here")"#,
+        debug_print_example: r#"eprintln!("here")"#,
         is_class: false,
     },
     ProgramLanguage {
@@ -55,7 +55,7 @@ pub static LANGUAGES: &[ProgramLanguage] = &[
         extension: "java",
         run: "java FILE",
         run_on_windows: None,
-        stderr_example: r#"System.err.println("here")"#,
+        debug_print_example: r#"System.err.println("here")"#,
         is_class: true,
     },
 ];
@@ -80,28 +80,28 @@ impl ProgramLanguage {
     }
 
     /// The file name of a protocol's server, such as `multi_paxos.py` or `MultiPaxos.java`.
-    pub fn file(&self, protocol: &str) -> String {
+    pub fn server_file_name(&self, protocol: &str) -> String {
         format!("{}.{}", self.stem(protocol), self.extension)
     }
 
     /// The command that runs a protocol's server on this platform.
-    pub fn command(&self, protocol: &str) -> String {
+    pub fn run_command(&self, protocol: &str) -> String {
         let command = if cfg!(windows) { self.run_on_windows.unwrap_or(self.run) } else { self.run };
         self.fill(command, protocol)
     }
 
     /// Replaces the Unix command that a starter template mentions with the one for this platform.
-    pub fn adapt(&self, template: &str, protocol: &str) -> String {
-        template.replace(&self.fill(self.run, protocol), &self.command(protocol))
+    pub fn with_platform_command(&self, template: &str, protocol: &str) -> String {
+        template.replace(&self.fill(self.run, protocol), &self.run_command(protocol))
     }
 
     /// Replaces `FILE` and `NAME` in a command.
     fn fill(&self, command: &str, protocol: &str) -> String {
-        command.replace("FILE", &self.file(protocol)).replace("NAME", &self.stem(protocol))
+        command.replace("FILE", &self.server_file_name(protocol)).replace("NAME", &self.stem(protocol))
     }
 
     /// Converts the snake-case handler names in a text, such as `on_request_vote`, to this language's style.
-    pub fn spell_handlers(&self, text: &str) -> String {
+    pub fn with_handler_name_style(&self, text: &str) -> String {
         let uses_snake_case = ["py", "rs"].contains(&self.extension);
         if uses_snake_case {
             return text.into();

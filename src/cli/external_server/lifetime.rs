@@ -48,14 +48,14 @@ pub fn kill_all() {
     }
 }
 
-/// Stops all running programs. Until [`resume`] is called, requests fail at once and no program starts.
-pub fn cancel() {
+/// Stops all running programs. Until [`allow_starts`] is called, requests fail at once and no program starts.
+pub fn cancel_all() {
     CANCELLED.store(true, Ordering::SeqCst);
     kill_all();
 }
 
-/// Lets programs start again after [`cancel`].
-pub fn resume() {
+/// Lets programs start again after [`cancel_all`].
+pub fn allow_starts() {
     CANCELLED.store(false, Ordering::SeqCst);
 }
 

@@ -29,7 +29,7 @@ const MAX_SHOWN_CHARS: usize = 120;
 static FORWARD_STDERR: AtomicBool = AtomicBool::new(false);
 
 /// Passes on the standard error and the debug output of programs from now on.
-pub fn show_errors() {
+pub fn enable_stderr_forwarding() {
     FORWARD_STDERR.store(true, Ordering::Relaxed);
 }
 
@@ -62,7 +62,7 @@ impl SharedOutput {
     }
 
     /// Waits until standard error is closed or the time is up, and returns what it holds.
-    pub fn wait_for_errors(&self, timeout: Duration) -> String {
+    pub fn wait_for_stderr(&self, timeout: Duration) -> String {
         let result = self.changed.wait_timeout_while(self.lock(), timeout, |output| !output.is_stderr_closed);
         let (output, _) = result.unwrap_or_else(PoisonError::into_inner);
         String::from_utf8_lossy(&output.stderr).into_owned()
@@ -100,7 +100,7 @@ pub struct ServerOutput {
     pub stdout: Vec<u8>,
     pub stderr: Vec<u8>,
     /// The lines of standard output that were not responses.
-    pub debug: Vec<u8>,
+    pub non_response_lines: Vec<u8>,
     pub is_stdout_closed: bool,
     is_stderr_closed: bool,
 }
@@ -136,7 +136,7 @@ impl ServerOutput {
             let line = String::from_utf8_lossy(line);
             let (debug_text, found) = split_response(line.trim_start_matches('\u{feff}').trim_end());
             if !debug_text.is_empty() {
-                add_debug_line(&mut self.debug, debug_text);
+                add_debug_line(&mut self.non_response_lines, debug_text);
             }
             if let Some(found) = found {
                 response = Some(String::from(found));
@@ -145,13 +145,13 @@ impl ServerOutput {
         }
 
         self.stdout.drain(..consumed);
-        keep_only_end(&mut self.debug);
+        keep_only_end(&mut self.non_response_lines);
         response
     }
 
     /// The error for a program that printed a line which is not a response, if it did.
     pub fn not_json_error(&self) -> Option<UiText> {
-        let debug = String::from_utf8_lossy(&self.debug);
+        let debug = String::from_utf8_lossy(&self.non_response_lines);
         let last_line = debug.lines().last()?;
         Some(UiText::plain("written.no-json").with("line", excerpt(last_line.as_bytes())))
     }

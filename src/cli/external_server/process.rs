@@ -78,7 +78,7 @@ impl ServerProcess {
 
     /// Queues a request. Responses come in the order of the requests.
     pub fn send(&mut self, request: &str) -> Result<(), UiText> {
-        self.expect_silence()?;
+        self.expect_no_extra_response()?;
 
         self.unanswered += 1;
         self.unsent.extend_from_slice(request.as_bytes());
@@ -90,7 +90,7 @@ impl ServerProcess {
     }
 
     /// If all requests are answered, checks that there is no further response, and forgets the debug output so far.
-    pub fn expect_silence(&self) -> Result<(), UiText> {
+    pub fn expect_no_extra_response(&self) -> Result<(), UiText> {
         // What a program prints while it starts counts as output for its first request.
         if !self.has_answered || self.unanswered > 0 {
             return Ok(());
@@ -101,7 +101,7 @@ impl ServerProcess {
             return Err(UiText::plain("written.second-line").with("line", excerpt(line.as_bytes())));
         }
         output.stderr.clear();
-        output.debug.clear();
+        output.non_response_lines.clear();
         Ok(())
     }
 
@@ -111,7 +111,7 @@ impl ServerProcess {
         let start = Instant::now();
         let is_at_start = !self.has_answered;
         let limit = if is_at_start { self.command.limits.start } else { self.command.limits.response };
-        let mut announcer = self.command.announces_slow_start.filter(|_| is_at_start);
+        let mut announcer = self.command.slow_start_notice_catalog.filter(|_| is_at_start);
         loop {
             if let Some(response) = output.take_response() {
                 self.has_answered = true;
@@ -137,7 +137,7 @@ impl ServerProcess {
             if let Some(catalog) = announcer.take_if(|_| start.elapsed() >= SLOW_START) {
                 let problem = catalog.format(&output.timeout_error(SLOW_START));
                 let text = UiText::plain("written.slow-start").with("problem", problem);
-                report::notice(&text.with("seconds", limit.as_secs()), catalog);
+                report::print_notice(&text.with("seconds", limit.as_secs()), catalog);
             }
             output = self.output.wait_for_change(output, remaining.min(CANCEL_POLL_INTERVAL));
         }
@@ -145,7 +145,7 @@ impl ServerProcess {
 
     /// The error for a program that has ended. Its own error message is preferred to `not_json`.
     fn exit_error(&self, not_json: Option<UiText>) -> UiText {
-        let Some(summary) = error_summary(&self.output.wait_for_errors(EXIT_GRACE)) else {
+        let Some(summary) = error_summary(&self.output.wait_for_stderr(EXIT_GRACE)) else {
             return not_json.unwrap_or_else(|| {
                 UiText::plain("written.ended-silently")
                     .of_kind(ErrorKind::Program(ProgramError::Exited { has_message: false }))
@@ -168,7 +168,7 @@ impl ServerProcess {
         // Dropping the sender ends the thread that owns the input.
         let (disconnected, _) = channel();
         self.input = disconnected;
-        self.output.wait_for_errors(timeout)
+        self.output.wait_for_stderr(timeout)
     }
 }
 
@@ -214,5 +214,5 @@ pub fn debug_output(command: &ServerCommand, request: &str) -> String {
     // Looking for another response moves the lines after the first one to the debug output.
     let mut output = shared.lock();
     output.take_response();
-    String::from_utf8_lossy(&output.debug).into_owned() + &stderr
+    String::from_utf8_lossy(&output.non_response_lines).into_owned() + &stderr
 }

@@ -53,7 +53,7 @@ pub fn manual(catalog: &'static MessageCatalog) -> String {
 fn command_section(command: &Command) -> String {
     // The global options are listed once, at the top of the page.
     let command = command.clone().mut_args(|argument| {
-        let is_own = usage::is_own_argument(&argument);
+        let is_own = usage::is_command_specific(&argument);
         argument.hide(!is_own)
     });
 

@@ -13,7 +13,7 @@ pub struct Page {
     /// Its arguments, as the usage line shows them.
     pub usage: &'static str,
     /// The global options that affect it. `--lang` affects every command.
-    pub globals: &'static [&'static str],
+    pub global_options: &'static [&'static str],
     /// Each is what follows `synod NAME`. A test runs them.
     pub examples: &'static [&'static str],
 }
@@ -22,7 +22,7 @@ const LEARN: &str = "usage.group-learn";
 const EXPERIMENT: &str = "usage.group-experiment";
 const TEST: &str = "usage.group-test";
 /// The group that lists only the names of its commands.
-pub const MORE: &str = "usage.group-more";
+pub const MORE_GROUP: &str = "usage.group-more";
 /// The groups that list each command with its purpose.
 pub const GROUPS: [&str; 3] = [LEARN, EXPERIMENT, TEST];
 /// The group of pages that `synod --help` leaves out.
@@ -38,42 +38,42 @@ pub static PAGES: &[Page] = &[
         name: "learn",
         group: LEARN,
         usage: "[LESSON]",
-        globals: SCREEN,
+        global_options: SCREEN,
         examples: &["", "raft-election", "quorum --plain"],
     },
     Page {
         name: "lessons",
         group: LEARN,
         usage: "[WORD]...",
-        globals: &["state-dir"],
+        global_options: &["state-dir"],
         examples: &["", "split brain"],
     },
     Page {
         name: "practice",
         group: LEARN,
         usage: "[TOPIC]...",
-        globals: SCREEN,
+        global_options: SCREEN,
         examples: &["", "votes,commit", "raft --sheet 3 -o exam.html"],
     },
     Page {
         name: "progress",
         group: LEARN,
         usage: "[PATH]...",
-        globals: &["state-dir"],
+        global_options: &["state-dir"],
         examples: &["", "import progress.toml", "class --csv"],
     },
     Page {
         name: "progress import",
         group: UNLISTED,
         usage: "FILE",
-        globals: &["state-dir"],
+        global_options: &["state-dir"],
         examples: &["progress.toml", "class/student.toml"],
     },
     Page {
         name: "progress reset",
         group: UNLISTED,
         usage: "[LESSON]",
-        globals: &["state-dir"],
+        global_options: &["state-dir"],
         examples: &["kill-a-leader", ""],
     },
     // Experiments.
@@ -81,28 +81,28 @@ pub static PAGES: &[Page] = &[
         name: "lab",
         group: EXPERIMENT,
         usage: "[PROTOCOL] [SCRIPT]",
-        globals: SCREEN,
+        global_options: SCREEN,
         examples: &["paxos --nodes 5", "raft --bug forget-vote", "run.synod"],
     },
     Page {
         name: "what-if",
         group: EXPERIMENT,
         usage: "[PROTOCOL]",
-        globals: &["detail", "ascii"],
+        global_options: &["detail", "ascii"],
         examples: &["raft --bug forget-vote --steps 20000", "raft --server \"python3 raft.py\" --steps 1000"],
     },
     Page {
         name: "play",
         group: EXPERIMENT,
         usage: "[PROTOCOL] [SCRIPT]",
-        globals: &["detail"],
+        global_options: &["detail"],
         examples: &["run.synod", "run.synod --nodes 5 --detail", "run.synod --trace run.jsonl"],
     },
     Page {
         name: "search",
         group: EXPERIMENT,
         usage: "[PROTOCOL]",
-        globals: &[],
+        global_options: &[],
         examples: &[
             "raft --bug forget-vote",
             "raft --until \"leaders|length == 2\"",
@@ -113,7 +113,7 @@ pub static PAGES: &[Page] = &[
         name: "diagram",
         group: EXPERIMENT,
         usage: "[PROTOCOL] [SCRIPT]",
-        globals: &["ascii"],
+        global_options: &["ascii"],
         examples: &["run.synod --phases", "run.synod --steps 1..5 -o run.svg", "run.synod --logs"],
     },
     // Testing one's own implementation.
@@ -121,83 +121,101 @@ pub static PAGES: &[Page] = &[
         name: "write",
         group: TEST,
         usage: "LANGUAGE [PROTOCOL]",
-        globals: &[],
+        global_options: &[],
         examples: &["python paxos", "go raft --solved"],
     },
     Page {
         name: "try",
         group: TEST,
         usage: "\"COMMAND\" [PROTOCOL]",
-        globals: SCREEN,
+        global_options: SCREEN,
         examples: &["\"python3 raft.py\"", "\"python3 raft.py\" --once --steps 1000"],
     },
     Page {
         name: "judge",
         group: TEST,
         usage: "FILE...",
-        globals: &["detail"],
+        global_options: &["detail"],
         examples: &["run.jsonl", "run.jsonl --allow commit-own-term --json"],
     },
     Page {
         name: "linearizable",
         group: TEST,
         usage: "FILE",
-        globals: &["ascii"],
+        global_options: &["ascii"],
         examples: &["operations.txt", "operations.txt --initial 0 --seconds 60"],
     },
     // Everything else.
     Page {
         name: "page",
-        group: MORE,
+        group: MORE_GROUP,
         usage: "FILE...",
-        globals: &["detail", "theme"],
+        global_options: &["detail", "theme"],
         examples: &["run.synod -o run.html", "quorum --handout -o handout.html"],
     },
     Page {
         name: "check",
-        group: MORE,
+        group: MORE_GROUP,
         usage: "[PATH]...",
-        globals: &["no-color"],
+        global_options: &["no-color"],
         examples: &["my-lesson.toml", "my-lesson.toml --draft"],
     },
     Page {
         name: "new-lesson",
-        group: MORE,
+        group: MORE_GROUP,
         usage: "ID",
-        globals: &[],
+        global_options: &[],
         examples: &["my-election", "my-ballots --protocol paxos"],
     },
     Page {
         name: "measure",
-        group: MORE,
+        group: MORE_GROUP,
         usage: "[PROTOCOL] [SCRIPT] --value EXPR",
-        globals: &["ascii"],
+        global_options: &["ascii"],
         examples: &["run.synod --value time --runs 100", "run.synod --value sent --vary nodes=3,5 --runs 20"],
     },
-    Page { name: "rules", group: MORE, usage: "[PROTOCOL]", globals: &[], examples: &["", "paxos --json"] },
-    Page { name: "facts", group: MORE, usage: "[PROTOCOL]", globals: &[], examples: &["", "paxos --json"] },
+    Page {
+        name: "rules",
+        group: MORE_GROUP,
+        usage: "[PROTOCOL]",
+        global_options: &[],
+        examples: &["", "paxos --json"],
+    },
+    Page {
+        name: "facts",
+        group: MORE_GROUP,
+        usage: "[PROTOCOL]",
+        global_options: &[],
+        examples: &["", "paxos --json"],
+    },
     Page {
         name: "trace-lines",
-        group: MORE,
+        group: MORE_GROUP,
         usage: "TARGET",
-        globals: &[],
+        global_options: &[],
         examples: &["go > trace.go", "python > trace.py"],
     },
     Page {
         name: "completions",
-        group: MORE,
+        group: MORE_GROUP,
         usage: "SHELL",
-        globals: &[],
+        global_options: &[],
         examples: &["bash > synod.bash", "zsh > _synod"],
     },
     Page {
         name: "man",
-        group: MORE,
+        group: MORE_GROUP,
         usage: "",
-        globals: &[],
+        global_options: &[],
         examples: &["> synod.1", "--lang zh > synod.zh.1"],
     },
-    Page { name: "help", group: UNLISTED, usage: "[WORD]", globals: &[], examples: &["lab", "kill", "bugs"] },
+    Page {
+        name: "help",
+        group: UNLISTED,
+        usage: "[WORD]",
+        global_options: &[],
+        examples: &["lab", "kill", "bugs"],
+    },
 ];
 
 impl Page {

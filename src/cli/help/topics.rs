@@ -46,7 +46,7 @@ pub fn names() -> impl Iterator<Item = &'static str> {
 }
 
 /// The name of the topic that a word stands for. The word may be an alias, and may lack the `s` of the plural.
-pub fn named(word: &str) -> Option<&'static str> {
+pub fn resolve_topic(word: &str) -> Option<&'static str> {
     if let Some(name) = names().find(|name| is_spelling_of(word, name)) {
         return Some(name);
     }
@@ -67,7 +67,7 @@ pub(super) fn find(word: &str, catalog: &'static MessageCatalog) -> Option<Vec<H
     {
         return Some(script_command(verb, forms, catalog));
     }
-    if let Some(name) = named(word)
+    if let Some(name) = resolve_topic(word)
         && let Some(topic) = TOPICS.iter().find(|topic| topic.name == name)
     {
         return Some((topic.contents)(catalog));
@@ -167,7 +167,7 @@ fn question_rows(profile: &'static Profile, catalog: &MessageCatalog) -> Vec<Hel
 
 fn keys(catalog: &MessageCatalog) -> Vec<HelpItem> {
     let text = format!("{}\n\n{}", catalog.get("topic.keys-story"), catalog.get("topic.keys-lab"));
-    let rows = help_lines().map(|line| HelpItem::row(line.label, catalog.get(&line.description)));
+    let rows = help_lines().map(|line| HelpItem::row(line.key_label, catalog.get(&line.description_key)));
     std::iter::once(HelpItem::Text(text)).chain(rows).collect()
 }
 

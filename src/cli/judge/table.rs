@@ -1,9 +1,9 @@
 //! Prints the verdicts on a directory of traces as text.
 
 use super::settling_command;
-use super::students::{Grades, Row};
+use super::students::{Grades, StudentVerdict};
 use crate::checkers::judge::problems::Severity;
-use crate::checkers::judge::settlement::Settlement;
+use crate::checkers::judge::settlement::OptionsForVerdict;
 use crate::checkers::judge::verdict::VerdictKind;
 use crate::cli::report::{Failure, Output};
 use crate::i18n::MessageCatalog;
@@ -19,16 +19,24 @@ struct Label {
 }
 
 const LABELS: [Label; 3] = [
-    Label { severity: Severity::Violates, cell: "judge.cell-violates", legend: "judge.legend-violates" },
-    Label { severity: Severity::Unsafe, cell: "judge.cell-unsafe", legend: "judge.legend-unsafe" },
-    Label { severity: Severity::Departs, cell: "judge.cell-departs", legend: "judge.legend-departs" },
+    Label {
+        severity: Severity::ViolatesGuarantee,
+        cell: "judge.cell-violates",
+        legend: "judge.legend-violates",
+    },
+    Label { severity: Severity::BreaksSafetyRule, cell: "judge.cell-unsafe", legend: "judge.legend-unsafe" },
+    Label {
+        severity: Severity::HarmlessDeviation,
+        cell: "judge.cell-departs",
+        legend: "judge.legend-departs",
+    },
 ];
 
 /// Prints a grid of the students, a list of the loose files, a legend for their labels, notes, and the command that
 /// settles the inconclusive verdicts.
 pub(super) fn print(grades: &Grades, typed: &[String], catalog: &MessageCatalog) -> Result<(), Failure> {
-    let Grades { rows, in_subfolders, skipped } = grades;
-    let (students, loose_files) = rows.split_at(*in_subfolders);
+    let Grades { rows, subfolder_row_count, skipped_files_note } = grades;
+    let (students, loose_files) = rows.split_at(*subfolder_row_count);
     let mut lines = Vec::new();
     if !students.is_empty() {
         lines.extend(table(&grid(students, catalog), Alignment::Left));
@@ -52,12 +60,13 @@ pub(super) fn print(grades: &Grades, typed: &[String], catalog: &MessageCatalog)
         out.line(catalog.fill(label.legend, &[]));
     }
 
-    let settlement = rows.iter().filter_map(|row| row.settlement.clone()).reduce(Settlement::and);
+    let settlement =
+        rows.iter().filter_map(|row| row.options_for_verdict.clone()).reduce(OptionsForVerdict::and);
     let mut notes: Vec<String> = rows.iter().flat_map(|row| row.advice.clone()).collect();
     if settlement.as_ref().is_some_and(|settlement| settlement.needs_strict) {
         notes.push(catalog.fill("judge.try-strict", &[]));
     }
-    notes.extend(skipped.as_ref().map(|text| catalog.format(text)));
+    notes.extend(skipped_files_note.as_ref().map(|text| catalog.format(text)));
     if !notes.is_empty() {
         out.line("");
     }
@@ -71,7 +80,7 @@ pub(super) fn print(grades: &Grades, typed: &[String], catalog: &MessageCatalog)
         out.line(format!("  {}", settling_command(settlement, typed)));
     }
 
-    if rows.iter().all(|row| row.outcome == VerdictKind::Unchecked)
+    if rows.iter().all(|row| row.verdict == VerdictKind::Unchecked)
         && let Some(first) = rows.first()
     {
         let values = [("test", first.test.clone().into()), ("why", first.explanation.clone().into())];
@@ -80,14 +89,14 @@ pub(super) fn print(grades: &Grades, typed: &[String], catalog: &MessageCatalog)
     out.close()
 }
 
-impl Row {
+impl StudentVerdict {
     /// The verdict in a word, followed by the violated guarantee and the broken rule.
     fn cell(&self, catalog: &MessageCatalog) -> String {
         let key = match LABELS.iter().find(|label| self.severity == Some(label.severity)) {
             Some(label) => label.cell,
             // The only severity without a label is that of a stuck node.
-            None if self.severity.is_some() => VerdictKind::Stuck.key(),
-            None => self.outcome.key(),
+            None if self.severity.is_some() => VerdictKind::Stuck.name_key(),
+            None => self.verdict.name_key(),
         };
         let word = catalog.get(key);
 
@@ -97,18 +106,18 @@ impl Row {
         {
             return format!("{word}: {guarantee} ({rule})");
         }
-        match self.outcome {
-            VerdictKind::Wrong | VerdictKind::Stuck | VerdictKind::Incomplete => format!("{word}: {rule}"),
+        match self.verdict {
+            VerdictKind::Wrong | VerdictKind::Stuck | VerdictKind::Inconclusive => format!("{word}: {rule}"),
             VerdictKind::Correct | VerdictKind::PartlyChecked | VerdictKind::Unchecked => word.into(),
         }
     }
 }
 
 /// The cells for loose files: a line for each test, with its verdict and the location of its problem.
-fn list(rows: &[Row], catalog: &MessageCatalog) -> Vec<Vec<String>> {
+fn list(rows: &[StudentVerdict], catalog: &MessageCatalog) -> Vec<Vec<String>> {
     let mut lines = Vec::new();
     for row in rows {
-        let location = row.location.as_deref().unwrap_or_default();
+        let location = row.problem_location.as_deref().unwrap_or_default();
         lines.push(vec![
             escape_controls(&row.test).into_owned(),
             row.cell(catalog),
@@ -119,15 +128,15 @@ fn list(rows: &[Row], catalog: &MessageCatalog) -> Vec<Vec<String>> {
 }
 
 /// The cells for a course: a line for each student and a column for each test. A dash marks a missing test.
-fn grid(rows: &[Row], catalog: &MessageCatalog) -> Vec<Vec<String>> {
+fn grid(rows: &[StudentVerdict], catalog: &MessageCatalog) -> Vec<Vec<String>> {
     let mut tests: Vec<&str> = rows.iter().map(|row| row.test.as_str()).collect();
     tests.sort_unstable();
     tests.dedup();
 
     let mut students: BTreeMap<&str, Vec<String>> = BTreeMap::new();
     // Of `t1.log` and `t1.jsonl`, the worse one gets the cell.
-    let mut rows: Vec<&Row> = rows.iter().collect();
-    rows.sort_by_key(|row| (row.severity, row.outcome));
+    let mut rows: Vec<&StudentVerdict> = rows.iter().collect();
+    rows.sort_by_key(|row| (row.severity, row.verdict));
     for row in rows {
         let cells = students.entry(&row.student).or_insert_with(|| vec!["–".into(); tests.len()]);
         if let Ok(index) = tests.binary_search(&row.test.as_str()) {

@@ -10,7 +10,7 @@ use crate::sim::history::MomentId;
 use crate::sim::script::ScriptCommand;
 use crate::sim::script::resolve::command_of;
 use crate::teaching::lesson::Runner;
-use crate::teaching::lesson::markup::{Block, plain};
+use crate::teaching::lesson::markup::{Block, plain_lines};
 use crate::teaching::lesson::runner::Suggestion;
 use crate::util::tasks::block_on;
 use std::mem::take;
@@ -33,11 +33,11 @@ impl PlainLesson {
             match fold_to_ascii(&line).trim() {
                 "" => {}
                 "?" | "help" => self.print_possible_commands(),
-                "hint" if self.runner.has_hint() => has_moved |= self.print_written_hint(),
+                "hint" if self.runner.has_unshown_hint() => has_moved |= self.print_written_hint(),
                 "hint" => {
                     let has_suggested = take(&mut has_moved) && self.suggest_move();
                     if has_suggested {
-                        self.runner.count_hint();
+                        self.runner.record_hint_shown();
                     } else if self.give_hint() == Hint::ShowsSolution {
                         break;
                     }
@@ -56,15 +56,18 @@ impl PlainLesson {
     /// Prints the next written hint, up to the sentence that names a key which is no whole command. The next move takes
     /// the place of the rest. Returns whether that has held back a later hint, which another move should then replace.
     fn print_written_hint(&mut self) -> bool {
-        self.runner.hint();
-        let hint =
-            self.runner.learner_run().and_then(|turn| self.runner.goal_hint(&turn.run)).unwrap_or_default();
+        self.runner.show_next_hint();
+        let hint = self
+            .runner
+            .learner_run()
+            .and_then(|turn| self.runner.current_written_hint(&turn.run))
+            .unwrap_or_default();
         let Some(beginning) = before_partial_command(&hint) else {
             self.print_blocks(&hint);
             return false;
         };
 
-        let has_later_hint = self.runner.has_hint();
+        let has_later_hint = self.runner.has_unshown_hint();
         if !beginning.is_empty() {
             self.out.line(beginning);
         }
@@ -76,24 +79,27 @@ impl PlainLesson {
 
     /// Prints the next command of a way. Returns false if no way is known.
     fn suggest_move(&mut self) -> bool {
-        let left_run =
-            self.runner.learner_run().map(|turn| &turn.run).filter(|run| !self.runner.follows_way(run));
-        if let Some(search) = left_run.and_then(|run| self.runner.search_for_way(run)) {
-            self.runner.keep_way(block_on(search));
+        let left_run = self
+            .runner
+            .learner_run()
+            .map(|turn| &turn.run)
+            .filter(|run| !self.runner.follows_winning_script(run));
+        if let Some(search) = left_run.and_then(|run| self.runner.search_winning_script(run)) {
+            self.runner.set_winning_script(block_on(search));
         }
         self.avoid_repeated_value();
 
         let Some(turn) = self.runner.learner_run() else { return false };
-        let Some(suggestion) = self.runner.suggestion(&turn.run) else { return false };
+        let Some(suggestion) = self.runner.suggested_move(&turn.run) else { return false };
         let offer = |phrase: String, command: ScriptCommand| {
             UiText::plain("mission.move-plain").with("move", phrase).with("command", command.to_string())
         };
         let text = match &suggestion {
             Suggestion::Move(event) => {
                 let cluster = turn.run.cluster();
-                offer(self.runner.move_phrase(event, cluster), command_of(event, cluster))
+                offer(self.runner.move_as_instruction(event, cluster), command_of(event, cluster))
             }
-            Suggestion::Arrivals(_) => {
+            Suggestion::DeliverAll(_) => {
                 offer(self.catalog.get("mission.settle").into(), ScriptCommand::Settle)
             }
             Suggestion::GoBack(moment) => {
@@ -102,29 +108,31 @@ impl PlainLesson {
                 UiText::plain("mission.back-plain").with("count", steps)
             }
         };
-        self.runner.note_offer(&suggestion);
-        self.out.line(self.runner.offer_text(&text));
+        self.runner.record_suggestion(&suggestion);
+        self.out.line(self.runner.suggestion_text(&text));
         true
     }
 
     fn avoid_repeated_value(&mut self) {
         let Some(turn) = self.runner.learner_run() else { return };
-        let new_value = self.runner.lesson().unused_value(self.runner.position().task, &turn.facts());
-        if let Some(way) = new_value.and_then(|value| self.runner.way_with_new_value(&turn.run, &value)) {
-            self.runner.keep_way(Some(way));
+        let new_value = self.runner.lesson().unsent_client_value(self.runner.position().task, &turn.facts());
+        if let Some(way) =
+            new_value.and_then(|value| self.runner.winning_script_with_value(&turn.run, &value))
+        {
+            self.runner.set_winning_script(Some(way));
         }
     }
 
     fn print_credit_notice(&mut self) {
         let open_turn = self.runner.learner_run().filter(|_| self.is_task_open());
-        if let Some(notice) = open_turn.and_then(|turn| self.runner.credit_notice(&turn.run)) {
+        if let Some(notice) = open_turn.and_then(|turn| self.runner.no_credit_notice(&turn.run)) {
             self.print_message(&notice);
         }
     }
 
     fn rewind(&mut self) {
         let starts_afresh =
-            self.runner.learner_run().is_some_and(|turn| self.runner.starts_afresh(&turn.run));
+            self.runner.learner_run().is_some_and(|turn| self.runner.rewind_clears_autoplay(&turn.run));
         self.runner.rewind_mission(starts_afresh);
         if starts_afresh {
             self.print_message(&self.runner.fresh_start_notice());
@@ -133,9 +141,11 @@ impl PlainLesson {
 
     /// Says what has changed since the start, if the mission was resumed.
     fn print_restored_run(&mut self) {
-        if let Some(last) = self.runner.conditions().iter().rposition(|(_, is_reached)| *is_reached) {
+        if let Some(last) =
+            self.runner.conditions_with_status().iter().rposition(|(_, is_reached)| *is_reached)
+        {
             self.print_message(&UiText::plain("mission.resumed").with("number", last + 1));
-            let start = self.runner.checkpoint().facts.clone();
+            let start = self.runner.played_state().facts.clone();
             self.print_changes(&start);
             self.print_credit_notice();
         }
@@ -144,8 +154,8 @@ impl PlainLesson {
     /// Makes a move, and prints its effects, the goals that it has reached and the next one.
     fn report_move(&mut self, command: &str, undo_stack: &mut Vec<MomentId>) {
         let facts_before = self.runner.facts();
-        let goals_before = self.runner.conditions();
-        let credit_notice = |runner: &Runner| runner.credit_notice(&runner.learner_run()?.run);
+        let goals_before = self.runner.conditions_with_status();
+        let credit_notice = |runner: &Runner| runner.no_credit_notice(&runner.learner_run()?.run);
         let notice_before = credit_notice(&self.runner);
 
         match self.make_move(command, undo_stack) {
@@ -154,7 +164,7 @@ impl PlainLesson {
         }
         self.print_new_notes();
         for (index, ((_, is_reached), (_, was_reached))) in
-            self.runner.conditions().into_iter().zip(goals_before).enumerate()
+            self.runner.conditions_with_status().into_iter().zip(goals_before).enumerate()
         {
             if is_reached && !was_reached {
                 self.print_message(&UiText::plain("mission.reached").with("number", index + 1));
@@ -176,8 +186,8 @@ impl PlainLesson {
                 return Ok(());
             }
             "undo" => return self.undo_move(undo_stack),
-            "phase" => self.runner.change(play_phase)?,
-            line => self.runner.act(line, &mut |_| {})?,
+            "phase" => self.runner.change_learner_run(play_phase)?,
+            line => self.runner.run_command(line, &mut |_| {})?,
         }
 
         if self.moment() != before {
@@ -193,18 +203,19 @@ impl PlainLesson {
         };
         let history = turn.run.history();
 
-        let command = if progress.miss(&turn.facts()).is_some() && self.runner.is_chained() {
-            let moment = progress.last_chance(&turn.run);
-            undo_stack.retain(|earlier| !history.is_ancestor(moment, *earlier));
-            ScriptCommand::Goto(moment as u64)
-        } else if let Some(moment) = undo_stack.pop() {
-            ScriptCommand::Goto(moment as u64)
-        } else if history.cursor() == progress.start {
-            return Err(UiText::plain("mission.at-start").into());
-        } else {
-            ScriptCommand::Back(1)
-        };
-        self.runner.change(|run| run.run(command, &mut |_| {}).map(drop))
+        let command =
+            if progress.met_losing_condition(&turn.facts()).is_some() && self.runner.undo_reopens_goals() {
+                let moment = progress.last_winnable_moment(&turn.run);
+                undo_stack.retain(|earlier| !history.is_ancestor(moment, *earlier));
+                ScriptCommand::Goto(moment as u64)
+            } else if let Some(moment) = undo_stack.pop() {
+                ScriptCommand::Goto(moment as u64)
+            } else if history.cursor() == progress.start {
+                return Err(UiText::plain("mission.at-start").into());
+            } else {
+                ScriptCommand::Back(1)
+            };
+        self.runner.change_learner_run(|run| run.run(command, &mut |_| {}).map(drop))
     }
 
     fn moment(&self) -> MomentId {
@@ -212,18 +223,18 @@ impl PlainLesson {
     }
 
     fn print_current_goal(&mut self) {
-        let goals = self.runner.conditions();
+        let goals = self.runner.conditions_with_status();
         let index = self.runner.goal_index();
         let Some((goal, _)) = goals.get(index) else {
-            let is_played = self.runner.has_played_ending();
+            let is_played = self.runner.has_autoplayed_ending();
             let key = if is_played { "mission.solved-played-plain" } else { "mission.solved-plain" };
             return self.print_message(&UiText::plain(key));
         };
 
         let line = UiText::plain("mission.goal").with("number", index + 1).with("count", goals.len());
-        self.print_message(&line.with("text", plain(goal).join(" ")));
-        if let Some(why) = self.runner.why_missed(&self.runner.facts()) {
-            let key = if self.runner.keeps_goals() && index > 0 {
+        self.print_message(&line.with("text", plain_lines(goal).join(" ")));
+        if let Some(why) = self.runner.why_mission_is_lost(&self.runner.facts()) {
+            let key = if self.runner.undo_keeps_reached_goals() && index > 0 {
                 "mission.missed-plain-kept"
             } else {
                 "mission.missed-plain"
@@ -237,10 +248,12 @@ impl PlainLesson {
 fn before_partial_command(text: &[Block]) -> Option<String> {
     let mut spans = text.iter().flat_map(|block| &block.spans);
     let partial = spans.find(|span| {
-        span.style.key && !span.style.value && !WHOLE_COMMANDS.contains(&span.text.trim_matches('`'))
+        span.style.is_key_name
+            && !span.style.is_placeholder_value
+            && !WHOLE_COMMANDS.contains(&span.text.trim_matches('`'))
     })?;
 
-    let whole = plain(text).join("\n");
+    let whole = plain_lines(text).join("\n");
     let (before, _) = whole.split_once(&partial.text)?;
     let ends = [". ", "? ", "! ", "\n", "。", "？", "！"].map(|end| Some(before.rfind(end)? + end.len()));
     Some(before[..ends.into_iter().flatten().max().unwrap_or(0)].trim_end().into())

@@ -3,17 +3,17 @@
 use super::notes::{about_columns, as_option, meaning, quoted};
 use super::source::Source;
 use super::{Conclusion, Findings};
-use crate::checkers::client_log::{Assumption, ClientHistory, Column, Doubt, Excerpt, Override};
-use crate::cli::undecided::{Confirmation, Undecided};
+use crate::checkers::client_log::{Assumption, CellRole, ClientHistory, Doubt, Excerpt, Override};
+use crate::cli::undecided::{ConfirmingOption, UndecidedReport};
 use crate::model::UiText;
 use crate::model::linearizability::operation::{InitialValue, Word};
 use crate::util::text::join;
 
 /// A verdict that the user has yet to confirm.
-pub(super) struct Withheld {
+pub(super) struct WithheldVerdict {
     /// Its name in JSON.
-    pub verdict: &'static str,
-    pub report: Undecided,
+    pub json_name: &'static str,
+    pub report: UndecidedReport,
 }
 
 /// An open question about the reading of a file, and the option that gives the likely answer.
@@ -24,7 +24,7 @@ struct Question {
     needs_command: bool,
 }
 
-impl Withheld {
+impl WithheldVerdict {
     /// `None` if the findings need no assumption, or if no options lead to a verdict.
     ///
     /// What must be assumed depends on the verdict. So any [`Question`]s are answered first, and one command settles both.
@@ -32,13 +32,13 @@ impl Withheld {
         findings: &Findings,
         source: &Source<'_>,
         is_expired: &dyn Fn() -> bool,
-    ) -> Option<Withheld> {
+    ) -> Option<WithheldVerdict> {
         let mut answered: Vec<Question> = Vec::new();
         let mut reread = None;
         loop {
             let current = reread.as_ref().unwrap_or(findings);
             if current.passes().is_some() {
-                return Withheld::with_answers(current, answered);
+                return WithheldVerdict::with_answers(current, answered);
             }
 
             let mut open = questions(current);
@@ -54,26 +54,27 @@ impl Withheld {
         }
     }
 
-    fn with_answers(findings: &Findings, answered: Vec<Question>) -> Option<Withheld> {
+    fn with_answers(findings: &Findings, answered: Vec<Question>) -> Option<WithheldVerdict> {
         if findings.assumptions.is_empty() && !answered.iter().any(|question| question.needs_command) {
             return None;
         }
 
-        let mut confirmations: Vec<Confirmation> = answered.iter().map(|it| as_option(&it.answer)).collect();
+        let mut confirmations: Vec<ConfirmingOption> =
+            answered.iter().map(|it| as_option(&it.answer)).collect();
         confirmations.dedup();
         confirmations.extend(confirm(&findings.assumptions, &findings.history));
         let mut doubts: Vec<UiText> = answered.into_iter().map(|question| question.text).collect();
         doubts.extend(describe(&findings.assumptions, &findings.history));
 
-        let likely = UiText::plain(match (findings.history.is_untimed, findings.passes()?) {
+        let likely_result = UiText::plain(match (findings.history.is_untimed, findings.passes()?) {
             (false, true) => "linearizable.likely-yes",
             (false, false) => "linearizable.likely-no",
             (true, true) => "linearizable.likely-untimed-yes",
             (true, false) => "linearizable.likely-untimed-no",
         });
-        Some(Withheld {
-            verdict: findings.conclusion().name(),
-            report: Undecided { likely, doubts, confirmations },
+        Some(WithheldVerdict {
+            json_name: findings.conclusion().name(),
+            report: UndecidedReport { likely_result, doubts, confirmations },
         })
     }
 }
@@ -82,18 +83,20 @@ impl Withheld {
 fn questions(findings: &Findings) -> Vec<Question> {
     match findings.conclusion() {
         Conclusion::Disputed(dispute) => dispute.alternatives.iter().map(about_rival).collect(),
-        Conclusion::Ambiguous(Doubt::ValuesAsStatuses { heading, value }) => vec![Question {
+        Conclusion::Ambiguous(Doubt::StatusColumnHoldsValues { heading, value }) => vec![Question {
             text: UiText::plain("linearizable.assume-values")
                 .with("name", quoted(heading))
                 .with("word", quoted(value)),
-            answer: Override::Column(heading.clone(), Column::Read),
+            answer: Override::Column(heading.clone(), CellRole::ReadValue),
             needs_command: true,
         }],
         Conclusion::Ambiguous(
-            Doubt::DurationUnit { heading, .. } | Doubt::LongDuration(heading) | Doubt::Nanoseconds(heading),
+            Doubt::DurationUnit { heading, .. }
+            | Doubt::ImplausiblyLongDuration(heading)
+            | Doubt::MayBeNanoseconds(heading),
         ) => vec![Question {
             text: UiText::plain("linearizable.assume-unit").with("name", quoted(heading)),
-            answer: Override::Column(heading.clone(), Column::Duration),
+            answer: Override::Column(heading.clone(), CellRole::Duration),
             needs_command: false,
         }],
         _ => Vec::new(),
@@ -124,30 +127,32 @@ fn describe(assumptions: &[Assumption], history: &ClientHistory) -> Vec<UiText> 
     let mut texts = Vec::new();
     for assumption in assumptions {
         match assumption {
-            Assumption::Column(heading) => columns.push(heading),
-            Assumption::Field(name) => fields.push(name),
-            Assumption::Attempts(heading) => {
+            Assumption::IgnoredColumn(heading) => columns.push(heading),
+            Assumption::IgnoredField(name) => fields.push(name),
+            Assumption::AttemptsAreSeparate(heading) => {
                 texts.push(UiText::plain("linearizable.assume-attempts").with("name", quoted(heading)));
             }
-            Assumption::Cell { heading, example } => {
-                let is_found = history.notes.columns.contains(&(heading.clone(), Some(Column::Found)));
+            Assumption::IgnoredCells { heading, example } => {
+                let is_found = history.notes.columns.contains(&(heading.clone(), Some(CellRole::KeyFound)));
                 let key = if is_found { "linearizable.assume-found" } else { "linearizable.assume-cell" };
                 texts.push(quoting(key, example).with("name", quoted(heading)));
             }
-            Assumption::Text(excerpt) => texts.push(quoting("linearizable.assume-text", excerpt)),
-            Assumption::TwentyFourHours([line, other]) => {
+            Assumption::IgnoredText(excerpt) => texts.push(quoting("linearizable.assume-text", excerpt)),
+            Assumption::NoClockWrap { between_lines: [line, other] } => {
                 texts.push(
                     UiText::plain("linearizable.assume-clock").with("line", *line).with("other", *other),
                 );
             }
-            Assumption::CoarseTimes => texts.push(UiText::plain("linearizable.assume-coarse")),
-            Assumption::ClientOrder(line) => {
+            Assumption::TimesArePreciseEnough => texts.push(UiText::plain("linearizable.assume-coarse")),
+            Assumption::RowOrderBreaksTies { line } => {
                 texts.push(UiText::plain("linearizable.assume-order").with("line", *line));
             }
-            Assumption::Collections(excerpt) => {
+            Assumption::CollectionsCompareAsText(excerpt) => {
                 texts.push(quoting("linearizable.assume-collections", excerpt))
             }
-            Assumption::Initial { line, others } => texts.push(about_initial_values(*line, others)),
+            Assumption::KeysStartAsNil { violation_line: line, other_values } => {
+                texts.push(about_initial_values(*line, other_values))
+            }
         }
     }
 
@@ -173,11 +178,11 @@ fn about_initial_values(line: usize, others: &[InitialValue]) -> UiText {
     UiText::plain("linearizable.assume-initial").with("line", line).with("option", options)
 }
 
-fn confirm(assumptions: &[Assumption], history: &ClientHistory) -> Vec<Confirmation> {
+fn confirm(assumptions: &[Assumption], history: &ClientHistory) -> Vec<ConfirmingOption> {
     let mut confirmations = Vec::new();
     for assumption in assumptions {
-        match assumption.name() {
-            Some(name) => confirmations.push(Confirmation::accept(name)),
+        match assumption.accept_name() {
+            Some(name) => confirmations.push(ConfirmingOption::accept(name)),
             None => confirmations.extend(unstated_as_nil(history).iter().map(initial_option)),
         }
     }
@@ -186,23 +191,23 @@ fn confirm(assumptions: &[Assumption], history: &ClientHistory) -> Vec<Confirmat
 
 /// States `nil` for every key whose initial value is open.
 fn unstated_as_nil(history: &ClientHistory) -> Vec<InitialValue> {
-    if history.initial.keys.is_empty() {
+    if history.initial_values.keys.is_empty() {
         return vec![InitialValue { key: None, value: None }];
     }
 
     // A value for all keys would replace those that are stated.
-    let open = history.keys().into_iter().filter(|key| !history.initial.is_stated_for(key));
+    let open = history.keys().into_iter().filter(|key| !history.initial_values.is_stated_for(key));
     open.map(|key| InitialValue { key: (!key.is_empty()).then(|| key.into()), value: None }).collect()
 }
 
 /// The option that states an initial value. It is not abbreviated, as that would change it.
-fn initial_option(initial: &InitialValue) -> Confirmation {
+fn initial_option(initial: &InitialValue) -> ConfirmingOption {
     let value = option_side(initial.value.as_deref());
     let value = match &initial.key {
         Some(key) => format!("{}={value}", option_side(Some(key))),
         None => value,
     };
-    Confirmation::new("--initial", value)
+    ConfirmingOption::new("--initial", value)
 }
 
 /// A key or a value in `--initial`, where an equals sign outside quotes would separate the two.

@@ -3,13 +3,14 @@
 //! Each option is corrected, each word goes to the slot in which the command takes its kind, and missing arguments are
 //! added. For example, `--n 5 forget-vote raft` fitted to `lab` is `lab raft --nodes 5 --bug forget-vote`.
 //!
-//! A word's *kind* says what it is, such as a protocol, a bug or a script, and a `Known` is a word with its kind. A
-//! *slot* is the position of a word on the command line: a positional argument, or the value of a certain option.
+//! A word's *kind* says what it is, such as a protocol, a bug or a script, and a `RecognizedWord` is a word with its
+//! kind. A *slot* is the position of a word on the command line: a positional argument, or the value of a certain
+//! option.
 
-use super::kind::{self, Kind, Known};
-use super::line::{Line, TypedOption, find_option, takes_separate_value};
-use super::slot::{ArgumentPosition, slot_for, takes};
-use super::synonyms::{is_argument_label, options_called};
+use super::kind::{self, RecognizedWord, WordKind};
+use super::line::{TypedLine, TypedOption, find_option, takes_separate_value};
+use super::position::{ArgumentPosition, accepts_kind, position_for};
+use super::synonyms::{is_flag_for_positional, options_with_synonym};
 use crate::catalog::{self, DEFAULT_PROTOCOL, PROTOCOLS};
 use crate::i18n::Language;
 use crate::model::Profile;
@@ -25,10 +26,10 @@ const TAKE_ANY_WORD: [&str; 3] = ["lessons", "new-lesson", "completions"];
 pub struct DoesNotFit;
 
 /// A command line under construction.
-pub struct Draft<'a> {
+pub struct DraftCommandLine<'a> {
     command: &'a Command,
     /// The positional arguments.
-    arguments: Vec<Known>,
+    arguments: Vec<RecognizedWord>,
     options: Vec<TypedOption>,
     /// The words that have not been put into a slot yet.
     unplaced: Vec<String>,
@@ -36,21 +37,21 @@ pub struct Draft<'a> {
     pub is_changed: bool,
 }
 
-impl<'a> Draft<'a> {
+impl<'a> DraftCommandLine<'a> {
     /// Fits a line to a command. `words` are the line's words, without the synonym of a command if there was one.
     /// `language` is the one in which words may describe a lesson.
-    pub fn fit(
+    pub fn fit_to_command(
         command: &'a Command,
-        line: &Line,
+        line: &TypedLine,
         words: &[String],
         language: Language,
-    ) -> Result<Draft<'a>, DoesNotFit> {
+    ) -> Result<DraftCommandLine<'a>, DoesNotFit> {
         let is_typed_command = line.command.as_deref() == Some(command.get_name());
-        let had_command_synonym = words.len() < line.words.len();
+        let had_command_synonym = words.len() < line.positional_words.len();
         // Arbitrary words fit only if the user has asked for a command, or else any line would fit some command.
         let allows_free_text = is_typed_command || had_command_synonym;
 
-        let mut draft = Draft {
+        let mut draft = DraftCommandLine {
             command,
             arguments: Vec::new(),
             options: Vec::new(),
@@ -110,7 +111,7 @@ impl<'a> Draft<'a> {
         let name = option.flag.trim_start_matches('-').to_lowercase().replace('_', "-");
 
         // In `--protocol raft` or `--lang python`, the flag only labels what should be a positional argument.
-        let is_needless_label = is_argument_label(&name) && !self.accepts_flag(&option.flag);
+        let is_needless_label = is_flag_for_positional(&name) && !self.accepts_flag(&option.flag);
         if is_needless_label || names_programming_language(&name, &option) {
             self.unplaced.extend(option.value);
             self.is_changed = true;
@@ -133,12 +134,12 @@ impl<'a> Draft<'a> {
     /// Completes the value of a valid option, such as the `raft.py` of `--server`, or the `prevote` of `--option`.
     fn correct_value(&mut self, option: &mut TypedOption) {
         let Some(value) = &option.value else { return };
-        let Some(known) = Known::of(value) else { return };
-        let Some(ArgumentPosition::After(flag)) = slot_for(self.name(), known.kind) else { return };
+        let Some(known) = RecognizedWord::of(value) else { return };
+        let Some(ArgumentPosition::ValueOfFlag(flag)) = position_for(self.name(), known.kind) else { return };
 
         // The name of a bug is left as it was typed.
         let belongs_to_option = flag == option.flag;
-        if belongs_to_option && known.kind != Kind::Bug && known.text != *value {
+        if belongs_to_option && known.kind != WordKind::Bug && known.text != *value {
             option.value = Some(known.text);
             self.is_changed = true;
         }
@@ -147,7 +148,7 @@ impl<'a> Draft<'a> {
     /// The flag of the command's option that has this name or a synonym of it.
     fn intended_flag(&self, name: &str) -> Option<String> {
         let mut flags = vec![format!("--{name}")];
-        flags.extend(options_called(name).into_iter().map(String::from));
+        flags.extend(options_with_synonym(name).into_iter().map(String::from));
         flags.into_iter().find(|flag| self.accepts_flag(flag))
     }
 
@@ -179,13 +180,13 @@ impl<'a> Draft<'a> {
         // Or it may be a word by itself, as in `--raft`, `--forget-vote` or `--prevote=on`.
         let Some(value) = value else { return self.add_word(&name) };
         let setting = format!("{name}={value}");
-        if Known::of(&setting).is_some_and(|known| known.kind == Kind::Setting) {
+        if RecognizedWord::of(&setting).is_some_and(|known| known.kind == WordKind::ProtocolOption) {
             return self.add_word(&setting);
         }
 
         // Or it may only label an argument, as in `try --server raft.py`.
-        let slot = Known::of(&value).and_then(|known| slot_for(self.name(), known.kind));
-        if slot == Some(ArgumentPosition::Argument) { self.add_word(&value) } else { Err(DoesNotFit) }
+        let slot = RecognizedWord::of(&value).and_then(|known| position_for(self.name(), known.kind));
+        if slot == Some(ArgumentPosition::Positional) { self.add_word(&value) } else { Err(DoesNotFit) }
     }
 
     /// Replaces words that describe a lesson, such as `split brain`, with the id of the best match. A number stands for
@@ -194,7 +195,7 @@ impl<'a> Draft<'a> {
         let query = self.unplaced.join(" ");
 
         if let Some((_, card)) =
-            (1..).zip(course::route()).find(|(place, _)| parse_number(&query) == Some(*place))
+            (1..).zip(course::course_lessons()).find(|(place, _)| parse_number(&query) == Some(*place))
         {
             self.unplaced = vec![card.id.clone()];
             self.is_changed = true;
@@ -230,21 +231,21 @@ impl<'a> Draft<'a> {
             return Ok(());
         }
 
-        let known = Known::of(word).ok_or(DoesNotFit)?;
+        let known = RecognizedWord::of(word).ok_or(DoesNotFit)?;
 
         // A trace names its protocol itself, so the word is dropped.
-        if self.name() == "judge" && known.kind == Kind::Protocol {
+        if self.name() == "judge" && known.kind == WordKind::Protocol {
             self.is_changed = true;
             return Ok(());
         }
 
-        match slot_for(self.name(), known.kind).ok_or(DoesNotFit)? {
-            ArgumentPosition::Argument => {
+        match position_for(self.name(), known.kind).ok_or(DoesNotFit)? {
+            ArgumentPosition::Positional => {
                 // Another name of a protocol is no mistake.
-                self.is_changed |= known.text != word && known.kind != Kind::Protocol;
+                self.is_changed |= known.text != word && known.kind != WordKind::Protocol;
                 self.arguments.push(known);
             }
-            ArgumentPosition::After(flag) => {
+            ArgumentPosition::ValueOfFlag(flag) => {
                 self.is_changed = true;
                 self.options.push(TypedOption::new(flag, known.text));
             }
@@ -254,15 +255,15 @@ impl<'a> Draft<'a> {
 
     /// Adds a word of any kind as an argument. It is ordered among the others as a lesson would be.
     fn add_free_word(&mut self, word: String) {
-        self.arguments.push(Known { kind: Kind::Lesson, text: word });
+        self.arguments.push(RecognizedWord { kind: WordKind::Lesson, text: word });
     }
 
-    fn has_argument(&self, kind: Kind) -> bool {
+    fn has_argument(&self, kind: WordKind) -> bool {
         self.arguments.iter().any(|argument| argument.kind == kind)
     }
 
-    fn add_missing_argument(&mut self, kind: Kind, text: &str) {
-        self.arguments.push(Known { kind, text: text.into() });
+    fn add_missing_argument(&mut self, kind: WordKind, text: &str) {
+        self.arguments.push(RecognizedWord { kind, text: text.into() });
         self.is_changed = true;
     }
 
@@ -274,14 +275,15 @@ impl<'a> Draft<'a> {
             self.is_changed = true;
         }
 
-        if self.name() == "write" && !self.has_argument(Kind::Language) {
-            self.add_missing_argument(Kind::Language, "python");
+        if self.name() == "write" && !self.has_argument(WordKind::ProgrammingLanguage) {
+            self.add_missing_argument(WordKind::ProgrammingLanguage, "python");
         }
-        if takes(self.name(), Kind::Bug) {
+        if accepts_kind(self.name(), WordKind::Bug) {
             self.choose_protocol();
         }
 
-        let servers = self.arguments.iter().filter(|argument| argument.kind == Kind::Server).count();
+        let servers =
+            self.arguments.iter().filter(|argument| argument.kind == WordKind::ServerCommand).count();
         if self.name() == "try" && servers != 1 {
             return Err(DoesNotFit);
         }
@@ -295,9 +297,11 @@ impl<'a> Draft<'a> {
 
     /// Whether a script is combined with another script or a trace. Several traces alone can form one run.
     fn has_script_among_several_runs(&self) -> bool {
-        let runs =
-            self.arguments.iter().filter(|argument| matches!(argument.kind, Kind::Script | Kind::Trace));
-        runs.count() > 1 && self.has_argument(Kind::Script)
+        let runs = self
+            .arguments
+            .iter()
+            .filter(|argument| matches!(argument.kind, WordKind::Script | WordKind::Trace));
+        runs.count() > 1 && self.has_argument(WordKind::Script)
     }
 
     /// Chooses a protocol that has the given bugs and options, unless the line names one that does.
@@ -306,7 +310,7 @@ impl<'a> Draft<'a> {
             return;
         }
 
-        let named = self.arguments.iter().find(|argument| argument.kind == Kind::Protocol);
+        let named = self.arguments.iter().find(|argument| argument.kind == WordKind::Protocol);
         let current = catalog::protocol(named.map_or(DEFAULT_PROTOCOL, |argument| &argument.text)).ok();
         let mut candidates = current.into_iter().chain(PROTOCOLS);
         let Some(fitting) = candidates.find(|entry| self.is_supported_by(entry.profile)) else { return };
@@ -320,15 +324,15 @@ impl<'a> Draft<'a> {
             (None, _) => false,
         };
         if must_name_protocol {
-            self.arguments.retain(|argument| argument.kind != Kind::Protocol);
-            self.add_missing_argument(Kind::Protocol, catalog::shown_name(fitting.profile.name));
+            self.arguments.retain(|argument| argument.kind != WordKind::Protocol);
+            self.add_missing_argument(WordKind::Protocol, catalog::shown_name(fitting.profile.name));
         }
     }
 
     /// Whether the line names a script, a trace or a saved run, which has its own protocol.
     fn continues_existing_run(&self) -> bool {
-        self.has_argument(Kind::Script)
-            || self.has_argument(Kind::Trace)
+        self.has_argument(WordKind::Script)
+            || self.has_argument(WordKind::Trace)
             || self.options.iter().any(|option| ["--from", "--last"].contains(&option.flag.as_str()))
     }
 
@@ -340,12 +344,13 @@ impl<'a> Draft<'a> {
 /// Whether an option is like `--lang python`. The real `--lang` takes a human language.
 fn names_programming_language(name: &str, option: &TypedOption) -> bool {
     let value = option.value.as_ref().or(option.next_word.as_ref());
-    ["lang", "language"].contains(&name) && value.is_some_and(|word| kind::language(word).is_some())
+    ["lang", "language"].contains(&name)
+        && value.is_some_and(|word| kind::programming_language(word).is_some())
 }
 
 fn is_file_or_number(word: &str) -> bool {
     let is_recognized =
-        Known::of(word).is_some_and(|known| known.kind.is_file() || known.kind == Kind::Number);
+        RecognizedWord::of(word).is_some_and(|known| known.kind.is_file() || known.kind == WordKind::Number);
     is_recognized || Path::new(word).exists()
 }
 

@@ -13,41 +13,46 @@ use std::path::Path;
 
 /// What a word can be. The order is the one in which commands take their arguments.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Kind {
-    Language,
+pub enum WordKind {
+    ProgrammingLanguage,
     /// The command that starts a learner's server.
-    Server,
+    ServerCommand,
     Protocol,
     Lesson,
     LessonFile,
     /// A script file or a built-in outage.
     Script,
     Trace,
-    History,
-    Progress,
+    ClientHistory,
+    ProgressFile,
     /// The name of a file that synod could write.
-    Output,
+    OutputFile,
     Bug,
     /// A protocol's option, with its value.
-    Setting,
+    ProtocolOption,
     Expression,
     Number,
 }
 
-impl Kind {
+impl WordKind {
     /// Whether a word of this kind is the name of a file.
     pub fn is_file(self) -> bool {
         matches!(
             self,
-            Kind::LessonFile | Kind::Script | Kind::Trace | Kind::History | Kind::Progress | Kind::Output
+            WordKind::LessonFile
+                | WordKind::Script
+                | WordKind::Trace
+                | WordKind::ClientHistory
+                | WordKind::ProgressFile
+                | WordKind::OutputFile
         )
     }
 }
 
 /// A word of a known kind.
 #[derive(Clone, Debug)]
-pub struct Known {
-    pub kind: Kind,
+pub struct RecognizedWord {
+    pub kind: WordKind,
     /// The word as a command takes it, such as `python3 raft.py` for `raft.py`.
     pub text: String,
 }
@@ -62,22 +67,22 @@ const PREFIX_BYTES: u64 = 4096;
 /// How many files of a folder are compared with a misspelled name.
 const MAX_NEIGHBORS: usize = 2000;
 
-impl Known {
-    fn new(kind: Kind, text: impl Into<String>) -> Known {
-        Known { kind, text: text.into() }
+impl RecognizedWord {
+    fn new(kind: WordKind, text: impl Into<String>) -> RecognizedWord {
+        RecognizedWord { kind, text: text.into() }
     }
 
     /// Recognizes a word. An existing file comes first, then a name, a server, and a file that may have been meant.
-    pub fn of(word: &str) -> Option<Known> {
+    pub fn of(word: &str) -> Option<RecognizedWord> {
         if let Some(kind) = file_kind(word) {
-            return Some(Known::new(kind, word));
+            return Some(RecognizedWord::new(kind, word));
         }
         as_name(word).or_else(|| as_server(word)).or_else(|| as_missing_file(word))
     }
 }
 
 /// The type of an existing file, by its contents.
-pub fn file_kind(name: &str) -> Option<Kind> {
+pub fn file_kind(name: &str) -> Option<WordKind> {
     // Reading a pipe would consume it.
     if files::kind(Path::new(name)) != Some(files::Kind::File) || is_source_file(name) {
         return None;
@@ -90,15 +95,15 @@ pub fn file_kind(name: &str) -> Option<Kind> {
     // The extension alone is not enough: JSON may be a trace or a history, and TOML a lesson or a progress file.
     // A lesson may contain a trace.
     if extension == "toml" && start.contains("\n[lessons.") {
-        Some(Kind::Progress)
+        Some(WordKind::ProgressFile)
     } else if extension == "toml" && start.contains("\nchapter = ") {
-        Some(Kind::LessonFile)
+        Some(WordKind::LessonFile)
     } else if start.contains(SCHEMA) || start.contains("\"states\"") {
-        Some(Kind::Trace)
+        Some(WordKind::Trace)
     } else if extension == "synod" || first_word(first_line) == "cluster" {
-        Some(Kind::Script)
+        Some(WordKind::Script)
     } else if start.contains(":invoke") || is_operation(first_line) {
-        Some(Kind::History)
+        Some(WordKind::ClientHistory)
     } else {
         None
     }
@@ -112,44 +117,44 @@ fn is_operation(line: &str) -> bool {
 }
 
 /// Recognizes a word that is not a file, such as the name of a protocol, a bug or a lesson.
-fn as_name(word: &str) -> Option<Known> {
+fn as_name(word: &str) -> Option<RecognizedWord> {
     if let Ok(entry) = catalog::protocol(word) {
-        return Some(Known::new(Kind::Protocol, catalog::shown_name(entry.profile.name)));
+        return Some(RecognizedWord::new(WordKind::Protocol, catalog::shown_name(entry.profile.name)));
     }
-    if let Some(language) = language(word) {
-        return Some(Known::new(Kind::Language, language));
+    if let Some(language) = programming_language(word) {
+        return Some(RecognizedWord::new(WordKind::ProgrammingLanguage, language));
     }
 
     let hyphenated = word.to_lowercase().replace(['_', ' '], "-");
     if PROTOCOLS.iter().any(|entry| entry.profile.bug(&hyphenated).is_some()) {
-        return Some(Known::new(Kind::Bug, hyphenated));
+        return Some(RecognizedWord::new(WordKind::Bug, hyphenated));
     }
     if library().iter().any(|card| card.id == hyphenated) {
-        return Some(Known::new(Kind::Lesson, hyphenated));
+        return Some(RecognizedWord::new(WordKind::Lesson, hyphenated));
     }
     if let Some(setting) = as_setting(word) {
         return Some(setting);
     }
 
     if incidents::script(word).is_some() {
-        Some(Known::new(Kind::Script, word))
+        Some(RecognizedWord::new(WordKind::Script, word))
     } else if parse_number(word).is_some() {
-        Some(Known::new(Kind::Number, word))
+        Some(RecognizedWord::new(WordKind::Number, word))
     } else if ["==", "|", ">", "<", " in "].iter().any(|sign| word.contains(sign)) {
-        Some(Known::new(Kind::Expression, word))
+        Some(RecognizedWord::new(WordKind::Expression, word))
     } else {
         None
     }
 }
 
 /// Recognizes an option of a protocol, such as `pre-vote` for `prevote=on`.
-fn as_setting(word: &str) -> Option<Known> {
+fn as_setting(word: &str) -> Option<RecognizedWord> {
     let (key, value) = word.split_once('=').unwrap_or((word, "on"));
     let key = normalize_option_name(key);
 
     let mut options = PROTOCOLS.iter().flat_map(|entry| entry.profile.options);
     let option = options.find(|option| normalize_option_name(option.name) == key)?;
-    Some(Known::new(Kind::Setting, format!("{}={value}", option.name)))
+    Some(RecognizedWord::new(WordKind::ProtocolOption, format!("{}={value}", option.name)))
 }
 
 fn normalize_option_name(name: &str) -> String {
@@ -157,7 +162,7 @@ fn normalize_option_name(name: &str) -> String {
 }
 
 /// The programming language with this name, alias or file extension.
-pub fn language(word: &str) -> Option<&'static str> {
+pub fn programming_language(word: &str) -> Option<&'static str> {
     let word = word.to_lowercase();
     let name = match LANGUAGE_ALIASES.into_iter().find(|(alias, _)| *alias == word) {
         Some((_, name)) => name,
@@ -174,21 +179,21 @@ pub fn is_source_file(word: &str) -> bool {
 }
 
 /// Recognizes a command that runs a source file. The file alone is completed to such a command.
-fn as_server(word: &str) -> Option<Known> {
+fn as_server(word: &str) -> Option<RecognizedWord> {
     if !word.split(' ').any(is_source_file) {
         return None;
     }
 
     let is_whole_command = word.contains([' ', '=']);
     let command = if is_whole_command { word.into() } else { command_to_run(word)? };
-    Some(Known::new(Kind::Server, command))
+    Some(RecognizedWord::new(WordKind::ServerCommand, command))
 }
 
 /// The command that runs a source file: the one for the template in its language, with the names replaced.
 fn command_to_run(file: &str) -> Option<String> {
     let language = ProgramLanguage::of(file);
-    let template_command = language.command(DEFAULT_PROTOCOL);
-    let template_file = language.file(DEFAULT_PROTOCOL);
+    let template_command = language.run_command(DEFAULT_PROTOCOL);
+    let template_file = language.server_file_name(DEFAULT_PROTOCOL);
 
     // A compiled language also names its executable after the file, as in `rustc -O raft.rs && ./raft`.
     let stem = Path::new(file).file_stem()?.to_str()?;
@@ -198,10 +203,10 @@ fn command_to_run(file: &str) -> Option<String> {
 }
 
 /// Recognizes a file to write, or an existing file whose name was typed without its extension or with a typo.
-fn as_missing_file(word: &str) -> Option<Known> {
+fn as_missing_file(word: &str) -> Option<RecognizedWord> {
     let path = Path::new(word);
     if path.extension().is_some_and(|extension| OUTPUTS.iter().any(|known| extension == *known)) {
-        return Some(Known::new(Kind::Output, word));
+        return Some(RecognizedWord::new(WordKind::OutputFile, word));
     }
     if path.exists() {
         return None;
@@ -210,7 +215,7 @@ fn as_missing_file(word: &str) -> Option<Known> {
     let with_extensions = INPUTS.iter().map(|extension| format!("{word}.{extension}"));
     for name in with_extensions.chain(similar_file(word)) {
         if let Some(kind) = file_kind(&name) {
-            return Some(Known::new(kind, name));
+            return Some(RecognizedWord::new(kind, name));
         }
     }
     None

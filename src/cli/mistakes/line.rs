@@ -8,12 +8,12 @@ use std::ffi::OsString;
 
 /// A command line as it was typed.
 #[derive(Clone)]
-pub struct Line {
+pub struct TypedLine {
     /// The first word that names a command.
     pub command: Option<String>,
     pub options: Vec<TypedOption>,
     /// The words that are neither the command nor part of an option.
-    pub words: Vec<String>,
+    pub positional_words: Vec<String>,
     /// Whether splitting has already corrected the line, by moving the command to the front or by joining words.
     pub is_rearranged: bool,
 }
@@ -43,15 +43,15 @@ pub fn find_option<'a>(command: &'a Command, flag: &str) -> Option<&'a Arg> {
     })
 }
 
-impl Line {
+impl TypedLine {
     /// Splits the arguments, the first of which is the program's name.
-    pub fn split(arguments: &[OsString], program: &Command) -> Line {
+    pub fn split(arguments: &[OsString], program: &Command) -> TypedLine {
         let typed = typed_words(arguments);
         let joined = join_names(join_server_commands(&typed), program);
-        let mut line = Line {
+        let mut line = TypedLine {
             command: None,
             options: Vec::new(),
-            words: Vec::new(),
+            positional_words: Vec::new(),
             is_rearranged: joined.len() < typed.len(),
         };
 
@@ -72,7 +72,7 @@ impl Line {
                 line.is_rearranged |= !line.has_only_global_options(program);
                 line.command = Some(word);
             } else {
-                line.words.push(word);
+                line.positional_words.push(word);
             }
         }
         line
@@ -80,7 +80,7 @@ impl Line {
 
     /// Whether everything so far may come before a command.
     fn has_only_global_options(&self, program: &Command) -> bool {
-        self.words.is_empty()
+        self.positional_words.is_empty()
             && self.options.iter().all(|option| find_option(program, &option.flag).is_some())
     }
 }
@@ -159,7 +159,7 @@ fn is_protocol_or_command(name: &str, program: &Command) -> bool {
 }
 
 fn is_interpreter(word: &str) -> bool {
-    kind::language(word).is_some()
+    kind::programming_language(word).is_some()
 }
 
 /// Quotes a word for a shell. Double quotes are preferred, unless a shell would interpret a character inside them.

@@ -2,12 +2,13 @@
 //!
 //! Each command takes some kinds of words, so the words point to the command: `synod play run.txt` becomes
 //! `synod linearizable run.txt` if that file holds a history. This file lists the commands that may have been meant,
-//! the likeliest first. The line is fitted to each in turn as a [`Draft`], and the first that parses is offered.
+//! the likeliest first. The line is fitted to each in turn as a [`DraftCommandLine`], and the first that parses is
+//! offered.
 
-use super::draft::Draft;
-use super::kind::{Kind, Known, file_kind};
-use super::line::{Line, find_option, quoted};
-use super::synonyms::commands_called;
+use super::draft::DraftCommandLine;
+use super::kind::{RecognizedWord, WordKind, file_kind};
+use super::line::{TypedLine, find_option, quoted};
+use super::synonyms::commands_with_synonym;
 use crate::cli::help::topics;
 use crate::i18n::Language;
 use crate::sim::parse::canonical_verb;
@@ -30,14 +31,14 @@ const FALLBACKS: [&str; 11] = [
 ];
 
 /// The command line that was probably meant, without the program's name. It always differs from the typed one.
-pub fn repair(line: &Line, program: &Command, language: Language) -> Option<String> {
+pub fn repair(line: &TypedLine, program: &Command, language: Language) -> Option<String> {
     if line.command.is_none()
-        && let Some(topic) = help_topic(&line.words)
+        && let Some(topic) = help_topic(&line.positional_words)
     {
         return Some(format!("help {topic}"));
     }
 
-    let mut words = line.words.clone();
+    let mut words = line.positional_words.clone();
     let candidates = match &line.command {
         Some(typed) => candidates_for_command(typed, line, program, language),
         None => {
@@ -48,7 +49,7 @@ pub fn repair(line: &Line, program: &Command, language: Language) -> Option<Stri
 
     for name in candidates {
         let command = program.find_subcommand(name)?;
-        let fit = |line: &Line| Draft::fit(command, line, &words, language).ok();
+        let fit = |line: &TypedLine| DraftCommandLine::fit_to_command(command, line, &words, language).ok();
         let Some(draft) = fit(line).or_else(|| fit(&without_foreign_switches(line, command, program)?))
         else {
             continue;
@@ -75,15 +76,15 @@ fn parses(words: &[String], program: &Command) -> bool {
 /// The first word, if `synod help` explains it and it is not a synonym of a command.
 fn help_topic(words: &[String]) -> Option<String> {
     let first = words.first()?.to_lowercase();
-    let has_help = topics::named(&first).is_some() || canonical_verb(&first).is_some();
-    if has_help && commands_called(&first).is_empty() { Some(first) } else { None }
+    let has_help = topics::resolve_topic(&first).is_some() || canonical_verb(&first).is_some();
+    if has_help && commands_with_synonym(&first).is_empty() { Some(first) } else { None }
 }
 
 /// Removes the first word that is a synonym of a command, such as `run`, and returns the commands that it may mean.
 fn remove_command_synonym(words: &mut Vec<String>) -> Option<Vec<&'static str>> {
-    let index = words.iter().position(|word| !commands_called(&word.to_lowercase()).is_empty())?;
+    let index = words.iter().position(|word| !commands_with_synonym(&word.to_lowercase()).is_empty())?;
     let synonym = words.remove(index);
-    Some(commands_called(&synonym.to_lowercase()))
+    Some(commands_with_synonym(&synonym.to_lowercase()))
 }
 
 /// The commands to try for a line that names none. `meant` are those that a synonym stands for, if there was one.
@@ -93,7 +94,7 @@ fn candidates_without_command(meant: Option<Vec<&'static str>>, words: &[String]
     };
 
     // Without a script, `play` would wait for one on standard input.
-    if candidates == ["play"] && !contains_kind(words, Kind::Script) {
+    if candidates == ["play"] && !contains_kind(words, WordKind::Script) {
         candidates = vec!["lab"];
     }
     // A file is no topic.
@@ -107,14 +108,14 @@ fn candidates_without_command(meant: Option<Vec<&'static str>>, words: &[String]
 /// The commands to try against the user's own choice of one. That needs a word that points to them: a protocol or a
 /// number fits too many commands.
 fn fallbacks(words: &[String]) -> &'static [&'static str] {
-    let mut kinds = words.iter().filter_map(|word| Known::of(word)).map(|known| known.kind);
-    if kinds.any(|kind| !matches!(kind, Kind::Protocol | Kind::Number)) { &FALLBACKS } else { &[] }
+    let mut kinds = words.iter().filter_map(|word| RecognizedWord::of(word)).map(|known| known.kind);
+    if kinds.any(|kind| !matches!(kind, WordKind::Protocol | WordKind::Number)) { &FALLBACKS } else { &[] }
 }
 
 /// The commands to try for a line that names one, usually beginning with that one.
 fn candidates_for_command<'a>(
     typed: &'a str,
-    line: &Line,
+    line: &TypedLine,
     program: &'a Command,
     language: Language,
 ) -> Vec<&'a str> {
@@ -123,22 +124,27 @@ fn candidates_for_command<'a>(
 
     // These commands would take a server, but fail without a script to run on it.
     let needs_script = ["play", "diagram", "measure"].contains(&typed);
-    if needs_script && contains_kind(&line.words, Kind::Server) && !contains_kind(&line.words, Kind::Script) {
+    if needs_script
+        && contains_kind(&line.positional_words, WordKind::ServerCommand)
+        && !contains_kind(&line.positional_words, WordKind::Script)
+    {
         candidates.insert(0, "try");
     }
 
     if takes_all_words(command, line, language) {
         candidates.extend(owners_of_foreign_options(command, line, program));
     } else {
-        candidates.extend(candidates_for_foreign_words(typed, &line.words));
+        candidates.extend(candidates_for_foreign_words(typed, &line.positional_words));
     }
     candidates
 }
 
 /// Whether the words of a line fit a command, if the options are left aside.
-fn takes_all_words(command: &Command, line: &Line, language: Language) -> bool {
-    let without_options = Line { options: Vec::new(), ..line.clone() };
-    line.words.is_empty() || Draft::fit(command, &without_options, &line.words, language).is_ok()
+fn takes_all_words(command: &Command, line: &TypedLine, language: Language) -> bool {
+    let without_options = TypedLine { options: Vec::new(), ..line.clone() };
+    line.positional_words.is_empty()
+        || DraftCommandLine::fit_to_command(command, &without_options, &line.positional_words, language)
+            .is_ok()
 }
 
 /// The other commands to try if the typed one does not take these words.
@@ -149,12 +155,12 @@ fn candidates_for_foreign_words(typed: &str, words: &[String]) -> Vec<&'static s
     }
 
     let mut candidates = Vec::new();
-    if contains_kind(words, Kind::Script) {
+    if contains_kind(words, WordKind::Script) {
         candidates.push("play");
     } else if typed == "try" {
         // Without a server to test, the first step is to write one.
         candidates.push("write");
-    } else if typed == "check" && contains_kind(words, Kind::Protocol) {
+    } else if typed == "check" && contains_kind(words, WordKind::Protocol) {
         // `check` reads lessons. The model checker is `search`.
         candidates.push("search");
     }
@@ -163,7 +169,7 @@ fn candidates_for_foreign_words(typed: &str, words: &[String]) -> Vec<&'static s
 }
 
 /// For each option that the typed command lacks, the command that has it.
-fn owners_of_foreign_options<'a>(command: &Command, line: &Line, program: &'a Command) -> Vec<&'a str> {
+fn owners_of_foreign_options<'a>(command: &Command, line: &TypedLine, program: &'a Command) -> Vec<&'a str> {
     line.options.iter().filter_map(|option| other_owner(&option.flag, command, program)).collect()
 }
 
@@ -180,18 +186,18 @@ fn other_owner<'a>(flag: &str, command: &Command, program: &'a Command) -> Optio
 
 /// The line without the switches of other commands, if `command` is the typed one. Dropping a switch changes less than
 /// changing the command does. An option with a value says too much to be dropped.
-fn without_foreign_switches(line: &Line, command: &Command, program: &Command) -> Option<Line> {
+fn without_foreign_switches(line: &TypedLine, command: &Command, program: &Command) -> Option<TypedLine> {
     if line.command.as_deref() != Some(command.get_name()) {
         return None;
     }
 
-    let mut shorter = Line { is_rearranged: true, ..line.clone() };
+    let mut shorter = TypedLine { is_rearranged: true, ..line.clone() };
     shorter
         .options
         .retain(|option| option.value.is_some() || other_owner(&option.flag, command, program).is_none());
     (shorter.options.len() < line.options.len()).then_some(shorter)
 }
 
-fn contains_kind(words: &[String], kind: Kind) -> bool {
-    words.iter().filter_map(|word| Known::of(word)).any(|known| known.kind == kind)
+fn contains_kind(words: &[String], kind: WordKind) -> bool {
+    words.iter().filter_map(|word| RecognizedWord::of(word)).any(|known| known.kind == kind)
 }

@@ -59,12 +59,12 @@ const ARGUMENT_LABELS: [&str; 10] =
     ["protocol", "p", "algorithm", "script", "file", "f", "lesson", "topic", "command", "input"];
 
 /// The commands of which a word is a synonym.
-pub fn commands_called(word: &str) -> Vec<&'static str> {
+pub fn commands_with_synonym(word: &str) -> Vec<&'static str> {
     look_up(word, &COMMAND_SYNONYMS)
 }
 
 /// The flags of the options of which a word is a synonym.
-pub fn options_called(word: &str) -> Vec<&'static str> {
+pub fn options_with_synonym(word: &str) -> Vec<&'static str> {
     look_up(word, &OPTION_SYNONYMS)
 }
 
@@ -79,13 +79,13 @@ fn look_up(word: &str, table: &[(&'static str, &str)]) -> Vec<&'static str> {
 }
 
 /// Whether a flag, given without its dashes, may be a needless label of a positional argument.
-pub fn is_argument_label(name: &str) -> bool {
+pub fn is_flag_for_positional(name: &str) -> bool {
     ARGUMENT_LABELS.contains(&name)
 }
 
 /// Replaces a phrase at the beginning of a line, so that `reset quorum` becomes `progress reset quorum`. Returns `None`
 /// if there is no such phrase, or if it is already typed correctly.
-pub fn rephrase(typed: &[String]) -> Option<String> {
+pub fn replace_leading_phrase(typed: &[String]) -> Option<String> {
     let normalized: Vec<String> =
         typed.iter().map(|word| word.trim_start_matches('-').to_lowercase()).collect();
 

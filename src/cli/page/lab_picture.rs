@@ -23,25 +23,28 @@ pub fn draw(
         languages.iter().map(|language| (*language, Frames::default())).collect();
     let mut time = 0;
     while lab.advance_transition(LAB_FRAME) {
-        lab.swap_with_transition();
+        lab.swap_with_transition_frame();
         for (language, frames) in &mut films {
             frames.push(time, renderer.lab(lab, &lab.catalog(*language)));
         }
-        lab.swap_with_transition();
+        lab.swap_with_transition_frame();
         time += SLIDE_FRAME_MS;
     }
 
     // Screen readers get the description of a lesson's page that shows everything.
     let history = lab.run.session().history();
     let everything = Visibility::all(lab.run.facts().profile, lab.run.facts().config.nodes);
-    let parts = ShownParts::new(Visibility { names: lab.run.facts().names.clone(), ..everything });
+    let parts = ShownParts::new(Visibility { node_names: lab.run.facts().names.clone(), ..everything });
     let (still, states) = parts.animate(history, (history.cursor(), history.cursor()), &|_| usize::MAX);
 
     let mut pictures = BTreeMap::new();
     for (language, frames) in films {
         let catalog = &lab.catalog(language);
-        let svg =
-            image(slide::AREA, &renderer.lab(lab, catalog), &alt_text(&still.start, &states[0], catalog));
+        let svg = image(
+            slide::MAX_PICTURE_AREA,
+            &renderer.lab(lab, catalog),
+            &alt_text(&still.first_diagram, &states[0], catalog),
+        );
         pictures.insert(
             language,
             PictureMarkup { frames: frames.encoded.join(";"), ..PictureMarkup::single(svg) },

@@ -9,7 +9,7 @@
 //! table of their state. A *twin* is a second run that is shown beside the first for comparison.
 
 use super::lesson_text::{StepInfo, page_text};
-use super::picture::{Clip, DiagramRenderer, PictureMarkup, Room, fit_board};
+use super::picture::{BoardAnimation, BoardSpace, DiagramRenderer, PictureMarkup, fit_board};
 use super::playable::PlayableTask;
 use super::sheet::{Heading, Sheet, Solution, StepContent};
 use crate::cli::learn::load_lesson;
@@ -19,7 +19,7 @@ use crate::diagram::animation::AnimationStart;
 use crate::diagram::board::BoardState;
 use crate::diagram::board::ShownParts;
 use crate::diagram::board::layout::BoardLayout;
-use crate::diagram::board::sizes::Reserve;
+use crate::diagram::board::sizes::ReservedRows;
 use crate::i18n::MessageCatalog;
 use crate::teaching::lesson::format::TaskKind;
 use crate::teaching::lesson::{Lesson, Page, Runner};
@@ -66,7 +66,7 @@ pub fn sheet(
             Page::End => false,
             Page::Exercise => runner.show_solution() || go_to_next_task(&mut runner),
             // A question needs no answer: all options are printed, and the lesson continues alike after each.
-            _ => runner.skip().is_ok(),
+            _ => runner.advance_without_answer().is_ok(),
         };
         if !has_advanced {
             return Ok(sheet);
@@ -95,7 +95,8 @@ fn empty_sheet(runner: &mut Runner, with_detail: bool) -> Sheet {
 
 fn task_title(runner: &Runner, catalog: &MessageCatalog) -> String {
     let position = runner.position();
-    catalog.fill("story.place", &[("task", (position.task + 1).into()), ("tasks", position.tasks.into())])
+    catalog
+        .fill("story.place", &[("task", (position.task + 1).into()), ("tasks", position.task_count.into())])
 }
 
 /// Whether the current page would give away the solution of a task or the answer to the exam question.
@@ -122,23 +123,23 @@ fn add_solution(sheet: &mut Sheet, runner: &mut Runner) {
     });
 }
 
-/// Adds the current page of the lesson as a step. `command` opens its task in a terminal.
+/// Adds the current page of the lesson as a step. `terminal_command` opens its task in a terminal.
 fn add_step(
     sheet: &mut Sheet,
     runner: &mut Runner,
     renderer: &mut DiagramRenderer,
-    command: &str,
+    terminal_command: &str,
     is_handout: bool,
 ) {
     let illustration = Illustration::of(runner);
     let info = StepInfo {
-        command,
+        terminal_command,
         is_playable: illustration.playable.is_some(),
-        goes_back: illustration.goes_back(),
+        begins_with_rewind: illustration.goes_back(),
         is_handout,
     };
 
-    let position = sheet.next_position(runner.checkpoint().moment, runner.playthrough().run.history());
+    let position = sheet.next_map_position(runner.played_state().moment, runner.playthrough().run.history());
     sheet.add_step(position, |catalog| {
         runner.language = catalog.language;
         let picture = illustration.draw(renderer, catalog);
@@ -157,8 +158,8 @@ struct Illustration {
     runs: Vec<ShownRun>,
     has_twin: bool,
     playable: Option<PlayableTask>,
-    clip: Option<Clip>,
-    reserve: Reserve,
+    clip: Option<BoardAnimation>,
+    reserve: ReservedRows,
 }
 
 /// One run on a page.
@@ -172,24 +173,24 @@ struct ShownRun {
 }
 
 impl ShownRun {
-    fn board(&self, room: Room, catalog: &MessageCatalog) -> BoardLayout {
+    fn board(&self, room: BoardSpace, catalog: &MessageCatalog) -> BoardLayout {
         fit_board(self.has_table, self.task_diagrams.iter().collect(), &self.task_overviews, room, catalog)
     }
 }
 
 impl Illustration {
     fn of(runner: &Runner) -> Illustration {
-        let views = if runner.has_cluster() { runner.views() } else { Vec::new() };
+        let views = if runner.draws_nodes() { runner.run_views() } else { Vec::new() };
         let has_twin = views.len() > 1;
 
         let mut runs = Vec::new();
         // All three lists have one item for each run.
-        let states_in_task = runner.diagrams().into_iter().zip(runner.task_overviews());
+        let states_in_task = runner.diagrams().into_iter().zip(runner.task_board_states());
         for (view, (task_diagrams, overviews)) in views.into_iter().zip(states_in_task) {
             let (has_table, task_overviews) = overviews;
             runs.push(ShownRun {
                 diagram: view.diagram,
-                overview: view.overview,
+                overview: view.board_state,
                 has_table,
                 task_diagrams,
                 task_overviews,
@@ -200,8 +201,8 @@ impl Illustration {
         Illustration {
             lesson: runner.lesson().clone(),
             task: runner.position().task,
-            parts: runner.parts(),
-            reserve: runner.reserve(),
+            parts: runner.shown_parts(),
+            reserve: runner.reserved_rows(),
             runs,
             has_twin,
             playable: if has_twin { None } else { playable_task(runner) },
@@ -211,7 +212,7 @@ impl Illustration {
 
     /// Whether the animation begins at an earlier moment of the run.
     fn goes_back(&self) -> bool {
-        self.clip.as_ref().is_some_and(|clip| clip.animation.begins == AnimationStart::Earlier)
+        self.clip.as_ref().is_some_and(|clip| clip.animation.start_point == AnimationStart::EarlierMoment)
     }
 
     /// Draws a playable cluster if there is one, or else an animation, or else still diagrams.
@@ -228,10 +229,10 @@ impl Illustration {
     }
 
     /// The room for each board, which is smaller beside a twin or a quoted article.
-    fn room(&self, catalog: &MessageCatalog) -> Room {
-        let room = if self.has_twin { Room::HALF } else { Room::SINGLE };
-        let room = room.reserving(self.reserve);
-        match self.lesson.quote(self.task) {
+    fn room(&self, catalog: &MessageCatalog) -> BoardSpace {
+        let room = if self.has_twin { BoardSpace::ONE_OF_TWO_BOARDS } else { BoardSpace::ONE_BOARD };
+        let room = room.with_reserved_rows(self.reserve);
+        match self.lesson.excerpt_of_task(self.task) {
             Some(quote) => room.beside_article(quote.excerpt.lines(catalog.language)),
             None => room,
         }
@@ -241,10 +242,11 @@ impl Illustration {
     fn draw_stills(
         &self,
         renderer: &mut DiagramRenderer,
-        room: Room,
+        room: BoardSpace,
         catalog: &'static MessageCatalog,
     ) -> PictureMarkup {
-        let side_names = self.lesson.twin_at(self.task).and_then(|twin| twin.sides.get(catalog.language));
+        let side_names =
+            self.lesson.twin_of_task(self.task).and_then(|twin| twin.run_names.get(catalog.language));
         let mut side_names = side_names.into_iter().flatten().map(|name| name.source.get_ref().clone());
 
         let mut picture = PictureMarkup::default();
@@ -252,7 +254,7 @@ impl Illustration {
             let name = if self.has_twin { Some(side_names.next().unwrap_or_default()) } else { None };
             let scene = Scene::of_diagram(&run.diagram);
             let svg = renderer.still(&run.board(room, catalog), &scene, &run.overview, catalog);
-            picture.sides.push((name, svg));
+            picture.named_svgs.push((name, svg));
         }
         picture
     }
@@ -268,10 +270,10 @@ fn playable_task(runner: &Runner) -> Option<PlayableTask> {
 }
 
 /// The animation of the current page, unless it is empty or a chart takes its place.
-fn clip(runner: &Runner) -> Option<Clip> {
-    let (animation, overviews) = runner.animation()?;
-    if animation.rounds.is_empty() || runner.facts().shown_measurement.is_some() {
+fn clip(runner: &Runner) -> Option<BoardAnimation> {
+    let (animation, board_states) = runner.animation()?;
+    if animation.waves.is_empty() || runner.facts().shown_measurement.is_some() {
         return None;
     }
-    Some(Clip { animation, overviews })
+    Some(BoardAnimation { animation, board_states })
 }

@@ -22,11 +22,11 @@ use minijinja::{Value, context};
 #[derive(Default)]
 pub struct StepInfo<'a> {
     /// The command that opens the task in a terminal.
-    pub command: &'a str,
+    pub terminal_command: &'a str,
     /// Whether the reader can solve the task on the page.
     pub is_playable: bool,
     /// Whether the animation begins at an earlier moment of the run.
-    pub goes_back: bool,
+    pub begins_with_rewind: bool,
     /// Whether the step will be read on paper.
     pub is_handout: bool,
 }
@@ -48,31 +48,32 @@ pub fn page_text(runner: &Runner, info: &StepInfo<'_>) -> Value {
     } else {
         "page.turn"
     };
-    let instructions = runner.language.catalog().fill(key, &[("command", info.command.to_string().into())]);
-    let around_command: Vec<&str> = instructions.split(info.command).collect();
+    let instructions =
+        runner.language.catalog().fill(key, &[("command", info.terminal_command.to_string().into())]);
+    let around_command: Vec<&str> = instructions.split(info.terminal_command).collect();
 
     let paragraphs = if page == Page::End { exam_paragraphs(runner) } else { paragraphs(runner) };
     let ends_without_exam = page == Page::End && runner.lesson().exam.is_none();
-    let (ending_heading, ending) = runner.summary();
+    let (ending_heading, ending) = runner.closing_summary();
 
     // The names on the left are those of the template.
     context! {
         said => Serde(paragraphs),
-        is_back => info.goes_back,
+        is_back => info.begins_with_rewind,
         is_turn => page == Page::Exercise,
         is_own => info.is_playable,
         is_mission => runner.is_mission(),
         // The lesson continues from the answer, so whatever follows a question may give it away.
         ends_sheet => info.is_handout && page == Page::Text && runner.task().kind == TaskKind::Predict,
         is_end => ends_without_exam,
-        command => info.command,
+        command => info.terminal_command,
         article => Serde(quoted_article(runner)),
         ending_heading,
         ending => Serde(ending),
-        options => Serde(runner.options()),
+        options => Serde(runner.answer_options()),
         answers => if page == Page::Answer { answers(runner) } else { Vec::new() },
         sources => Serde(runner.sources()),
-        proof => Serde(runner.proof()),
+        proof => Serde(runner.full_argument()),
         hints => Serde(runner.every_hint()),
         way => Serde(around_command),
         lines => if info.is_handout { solution_commands(runner) } else { Vec::new() },
@@ -83,7 +84,7 @@ pub fn page_text(runner: &Runner, info: &StepInfo<'_>) -> Value {
 fn solution_commands(runner: &Runner) -> Vec<String> {
     let task = runner.task();
     match runner.position().page {
-        Page::Animation(beat) if task.kind == TaskKind::Act => {
+        Page::Animation(beat) if task.kind == TaskKind::Exercise => {
             task.beats[beat].commands.iter().map(|command| command.source.get_ref().clone()).collect()
         }
         _ => Vec::new(),
@@ -95,7 +96,7 @@ fn paragraphs(runner: &Runner) -> Vec<Paragraph> {
     let page = runner.position().page;
 
     let mut paragraphs: Vec<Paragraph> = Vec::new();
-    for mut item in runner.items() {
+    for mut item in runner.page_items() {
         // The keys of the terminal do not work on a page. A mission keeps them, because it is played in the lab.
         if page == Page::Exercise && !runner.is_mission() {
             item.blocks.retain(|block| !mentions_key(block));
@@ -103,7 +104,7 @@ fn paragraphs(runner: &Runner) -> Vec<Paragraph> {
         let Some(class) = class_of(item.role, &item.blocks, runner) else { continue };
 
         // The template prints all options of a question where it finds the first one.
-        let is_option = item.role.is_block();
+        let is_option = item.role.has_own_background();
         let continues_options =
             is_option && paragraphs.last().is_some_and(|(previous, _)| *previous == class);
         if !continues_options {
@@ -119,7 +120,7 @@ fn paragraphs(runner: &Runner) -> Vec<Paragraph> {
 
 /// Whether a block names a key of the keyboard.
 fn mentions_key(block: &Block) -> bool {
-    block.spans.iter().any(|span| span.style.key && !span.style.value)
+    block.spans.iter().any(|span| span.style.is_key_name && !span.style.is_placeholder_value)
 }
 
 /// The class of a paragraph, or `None` if it is left out.
@@ -131,29 +132,30 @@ fn class_of(tone: TextRole, blocks: &[Block], runner: &Runner) -> Option<&'stati
 
     match tone {
         // The options of a question.
-        TextRole::OpenOption(_) | TextRole::Answer(_) | TextRole::Right | TextRole::OtherOption => {
-            Some(if page == Page::Text { "options" } else { "answers" })
-        }
-        TextRole::Condition(_) | TextRole::BrokenCondition | TextRole::NewRule => Some("aim"),
+        TextRole::OpenOption { .. }
+        | TextRole::Answer { .. }
+        | TextRole::CorrectOption
+        | TextRole::OtherOption => Some(if page == Page::Text { "options" } else { "answers" }),
+        TextRole::Condition { .. } | TextRole::ConditionNoLongerMet | TextRole::NewRule => Some("aim"),
         // Hints are passed to the template separately, and the list of deliverable messages is for the terminal.
-        TextRole::Hint | TextRole::Message(_) => None,
-        TextRole::Earlier if hides_earlier_text => None,
-        TextRole::Important | TextRole::Explanation | TextRole::Earlier | TextRole::Conclusion
+        TextRole::Hint | TextRole::Message { .. } => None,
+        TextRole::EarlierText if hides_earlier_text => None,
+        TextRole::Important | TextRole::Explanation | TextRole::EarlierText | TextRole::Conclusion
             if blocks.is_empty() =>
         {
             None
         }
         TextRole::Important => Some("say"),
         TextRole::Explanation => Some("tell"),
-        TextRole::Earlier => Some("was"),
+        TextRole::EarlierText => Some("was"),
         TextRole::Conclusion => Some("keep"),
     }
 }
 
 /// The paragraphs of the last page: the exam question and its model answer.
 fn exam_paragraphs(runner: &Runner) -> Vec<Paragraph> {
-    let paragraphs = runner.exam().into_iter().map(|(tone, blocks)| match tone {
-        TextRole::Earlier => ("was", blocks),
+    let paragraphs = runner.exam_text().into_iter().map(|(tone, blocks)| match tone {
+        TextRole::EarlierText => ("was", blocks),
         TextRole::Explanation => ("tell", blocks),
         _ => ("say", blocks),
     });
@@ -167,8 +169,8 @@ fn answers(runner: &Runner) -> Vec<Value> {
 
     let mut answers = Vec::new();
     for (index, option) in runner.task().options.iter().enumerate() {
-        let text = runner.fill(&option.text, &played_task.begin.facts);
-        let why = runner.fill(&option.why, &played_task.end().facts);
+        let text = runner.fill(&option.text, &played_task.start_state.facts);
+        let why = runner.fill(&option.why_wrong, &played_task.end_state().facts);
         answers.push(context! { is_right => correct == Some(index), text => Serde(text), why => Serde(why) });
     }
     answers
@@ -176,8 +178,8 @@ fn answers(runner: &Runner) -> Vec<Value> {
 
 /// The lines that the task quotes from an article, each with whether it was executed.
 fn quoted_article(runner: &Runner) -> Option<Vec<(&str, bool)>> {
-    let quote = runner.lesson().quote(runner.position().task)?;
-    let executed = runner.executed_lines();
+    let quote = runner.lesson().excerpt_of_task(runner.position().task)?;
+    let executed = runner.executed_excerpt_lines();
     let lines = quote.excerpt.lines(runner.language).zip(1..).filter(|(line, _)| !line.trim().is_empty());
     Some(lines.map(|(line, number)| (line, executed.contains(&number))).collect())
 }

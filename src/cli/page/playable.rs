@@ -3,7 +3,7 @@
 //! The page has no simulator. So every state that deliveries can reach is computed in advance, and the page's script
 //! only moves between their diagrams. That works for small tasks; the others send the reader to the terminal.
 
-use super::picture::{DiagramRenderer, PictureMarkup, Room, fit_board};
+use super::picture::{BoardSpace, DiagramRenderer, PictureMarkup, fit_board};
 use crate::diagram::Diagram;
 use crate::diagram::board::ShownParts;
 use crate::i18n::MessageCatalog;
@@ -40,7 +40,7 @@ impl PlayableTask {
     /// Explores a task. Returns `None` if it has too many states, or cannot be solved or checked on the page.
     pub fn explore(start: Box<dyn Simulation>, lesson: &Lesson, task: usize) -> Option<PlayableTask> {
         // The page cannot check a condition that the run must avoid.
-        if lesson.avoid(task).is_some() {
+        if lesson.losing_condition(task).is_some() {
             return None;
         }
         let states = reachable_states(start, &lesson.tasks[task])?;
@@ -52,12 +52,12 @@ impl PlayableTask {
         &self,
         renderer: &mut DiagramRenderer,
         parts: &ShownParts,
-        room: Room,
+        room: BoardSpace,
         catalog: &'static MessageCatalog,
     ) -> PictureMarkup {
         let diagrams: Vec<Diagram> =
-            self.states.iter().map(|state| Diagram::of(&state.facts, &parts.show)).collect();
-        let overviews: Vec<_> = self.states.iter().map(|state| parts.of(&state.facts)).collect();
+            self.states.iter().map(|state| Diagram::of(&state.facts, &parts.visibility)).collect();
+        let overviews: Vec<_> = self.states.iter().map(|state| parts.board_state(&state.facts)).collect();
         let board = fit_board(parts.has_table(), diagrams.iter().collect(), &overviews, room, catalog);
 
         let mut states = Vec::new();
@@ -83,7 +83,7 @@ fn reachable_states(start: Box<dyn Simulation>, task: &Task) -> Option<Vec<State
 
     while let Some(cluster) = queue.pop_front() {
         let facts = Arc::new(cluster.facts());
-        let is_solved = task.expect.iter().all(|condition| condition.is_true(&facts));
+        let is_solved = task.win_conditions.iter().all(|condition| condition.is_true(&facts));
         let events = if is_solved { Vec::new() } else { cluster.enabled_events() };
 
         let mut deliveries = Vec::new();

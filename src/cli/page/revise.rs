@@ -2,7 +2,7 @@
 
 use super::DiagramRenderer;
 use crate::i18n::Language;
-use crate::teaching::lesson::markup::plain;
+use crate::teaching::lesson::markup::plain_lines;
 use crate::teaching::lesson::tracks::{self, ExamAnswer};
 use crate::util::text::grouped;
 use minijinja::{Value, context};
@@ -10,8 +10,8 @@ use minijinja::{Value, context};
 const PAGE: &str = include_str!("../../../assets/templates/html/revise.html");
 
 /// Renders the page. The language `first` is shown first.
-pub fn page(renderer: &DiagramRenderer, first: Language) -> String {
-    let languages = super::languages_from(first);
+pub fn revision_page(renderer: &DiagramRenderer, first: Language) -> String {
+    let languages = super::languages_starting_with(first);
     let articles: Vec<Value> = languages.iter().map(|language| article(*language, &languages)).collect();
     super::render(PAGE, context! { articles, style => super::style(renderer) })
 }
@@ -21,7 +21,7 @@ fn article(language: Language, languages: &[Language]) -> Value {
     let catalog = language.catalog();
 
     let answers =
-        tracks::answers().iter().map(|answer| (answer.subject, question_and_answer(answer, language)));
+        tracks::model_answers().iter().map(|answer| (answer.subject, question_and_answer(answer, language)));
     let mut subjects = Vec::new();
     for (subject, answers) in grouped(answers) {
         subjects.push(context! { title => catalog.get(&format!("exam.subject-{subject}")), answers });
@@ -47,12 +47,12 @@ fn article(language: Language, languages: &[Language]) -> Value {
 fn question_and_answer(answer: &ExamAnswer, language: Language) -> Value {
     let exam = answer.exam();
     let sentences: Vec<String> =
-        exam.answer.iter().map(|sentence| plain(&sentence.to_text(language)).join(" ")).collect();
+        exam.answer.iter().map(|sentence| plain_lines(&sentence.to_text(language)).join(" ")).collect();
     context! {
         id => &answer.card.id,
         title => answer.card.heading(language),
         cite => exam.cite.as_deref(),
-        question => plain(&exam.question(language)).join(" "),
+        question => plain_lines(&exam.question(language)).join(" "),
         answer => sentences,
     }
 }

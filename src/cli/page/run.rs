@@ -55,7 +55,7 @@ struct Slide {
     explanation: Option<Explanation>,
     /// Whether the lines went back in the run.
     is_back: bool,
-    /// The state after the lines, as [`LabRun::origin`](crate::tui::lab::run::LabRun::origin) gives it.
+    /// The state after the lines, as [`LabRun::step_id`](crate::tui::lab::run::LabRun::step_id) gives it.
     origin: (MomentId, usize),
     pictures: BTreeMap<Language, PictureMarkup>,
 }
@@ -90,10 +90,10 @@ pub fn sheet(
     catalog: &MessageCatalog,
 ) -> Result<Sheet, Failure> {
     let with_detail = catalog.language.is_detailed();
-    let mut lines = LineReader::open_whole(Some(script))?;
+    let mut lines = LineReader::open_reading_pipe_to_end(Some(script))?;
     let is_trace = lines.is_trace();
-    let mut session = lines.start(None, &ClusterArguments::default())?;
-    report::notices(&lines.notice, catalog);
+    let mut session = lines.start_session(None, &ClusterArguments::default())?;
+    report::print_notices(&lines.old_format_notice, catalog);
 
     // Of a trace, only the steps around the first wrong one are shown.
     let recording = if is_trace { session.setup().recording.clone() } else { None };
@@ -120,9 +120,9 @@ pub fn sheet(
     deck.add(Slide { remarks: opening, ..Slide::default() });
     for _ in 0..max_commands {
         let Some(line) = lines.next_command()? else { break };
-        deck.run(line, take_remarks(&mut lines)).map_err(|stop| lines.fail(stop))?;
+        deck.run(line, take_remarks(&mut lines)).map_err(|stop| lines.error_at_last_line(stop))?;
     }
-    deck.add_phases().map_err(|stop| lines.fail(stop))?;
+    deck.add_phases().map_err(|stop| lines.error_at_last_line(stop))?;
 
     // In a script without captions, such as the result of a search, the last comments are no conclusion.
     let conclusion = take_remarks(&mut lines);
@@ -149,7 +149,7 @@ fn focus_step(recording: &Recording) -> u64 {
 fn skip_steps(session: &mut Session, lines: &mut LineReader, count: u64) -> Result<(), Failure> {
     for _ in 0..count {
         lines.next_command()?;
-        session.advance(&mut |_| {}).map_err(|refusal| lines.fail(refusal.into()))?;
+        session.advance(&mut |_| {}).map_err(|refusal| lines.error_at_last_line(refusal.into()))?;
     }
     Ok(())
 }
@@ -170,10 +170,10 @@ impl Deck<'_> {
             return self.show(line, request.as_ref(), remarks);
         }
 
-        let (from, earlier_run) = self.lab.run.origin();
+        let (from, earlier_run) = self.lab.run.step_id();
         let earlier = self.lab.view_before_key();
         let count = play(self.lab.run.edit().without_journal(), command, &mut self.events_left)?;
-        let (to, run) = self.lab.run.origin();
+        let (to, run) = self.lab.run.step_id();
         slide::refresh(&mut self.lab, if run == earlier_run { count as usize } else { 0 });
         let lines = Vec::from_iter(is_shown.then(|| self.location(to).unwrap_or(line)));
 
@@ -270,7 +270,7 @@ impl Deck<'_> {
             timeline.current_step_number().saturating_sub(count as u64) + 1..=timeline.current_step_number();
 
         let mut reader = StepDescriber::new(history);
-        steps.filter_map(|step| reader.read(timeline.moment_id(step)?)).collect()
+        steps.filter_map(|step| reader.describe(timeline.moment_id(step)?)).collect()
     }
 
     fn is_animated(&self, moment: MomentId) -> bool {
@@ -293,7 +293,7 @@ impl Deck<'_> {
         self.slides.push(Slide {
             pictures,
             names: self.lab.run.session().names().clone(),
-            origin: self.lab.run.origin(),
+            origin: self.lab.run.step_id(),
             ..slide
         });
     }
@@ -310,7 +310,7 @@ impl Deck<'_> {
             let mapped_moment = if run == session.run_generation() { moment } else { 0 };
 
             sheet.begin_section(|catalog| catalog.fill("page.moment", &[("moment", moment.into())]));
-            sheet.add_step(sheet.next_position(mapped_moment, session.history()), |catalog| {
+            sheet.add_step(sheet.next_map_position(mapped_moment, session.history()), |catalog| {
                 let passages: Vec<Value> = slides.iter().map(|slide| slide.text(catalog)).collect();
                 StepContent {
                     text: context! { remarks => last.remarks.clone(), passages },
@@ -363,7 +363,7 @@ impl Slide {
 
 /// Takes the comments that were skipped since the last call, as paragraphs.
 fn take_remarks(lines: &mut LineReader) -> Vec<String> {
-    captions::paragraphs(&std::mem::take(&mut lines.skipped))
+    captions::paragraphs(&std::mem::take(&mut lines.skipped_lines))
 }
 
 /// Whether a command spells out what happens, as those of a saved run do, and does not leave that to the scheduler.

@@ -1,8 +1,8 @@
 //! One lesson or script on a page, as the values that the template needs.
 //!
-//! A [`Sheet`] has one [`Edition`] for each language. An edition consists of sections, and a section of steps, each
-//! with a text and a diagram. All editions grow together, so the methods take a function that is called once for each
-//! language.
+//! A [`Sheet`] has one [`LanguageEdition`] for each language. An edition consists of sections, and a section of steps,
+//! each with a text and a diagram. All editions grow together, so the methods take a function that is called once for
+//! each language.
 //!
 //! A run can go back and continue differently, so its steps form a tree. The page draws that tree as the *map* of the
 //! run, with one row for each branch. A *moment* is the id of a state in the run's history.
@@ -17,14 +17,14 @@ use serde::Serialize;
 /// One lesson or script, in all its languages.
 pub struct Sheet {
     /// The position in a course, from 1. A course is a page with several sheets.
-    pub number: Option<usize>,
-    pub editions: Vec<Edition>,
+    pub number_in_course: Option<usize>,
+    pub editions: Vec<LanguageEdition>,
     /// The position of each step in the map of the run.
-    map: Vec<MapPosition>,
+    map: Vec<BranchMapPosition>,
 }
 
 /// The text of a sheet in one language.
-pub struct Edition {
+pub struct LanguageEdition {
     pub language: Language,
     heading: Heading,
     sections: Vec<Section>,
@@ -55,7 +55,7 @@ pub struct Solution {
 
 /// The position of a step in the map of the run, which has one row per branch.
 #[derive(Serialize)]
-pub struct MapPosition {
+pub struct BranchMapPosition {
     moment: MomentId,
     row: usize,
     column: usize,
@@ -69,13 +69,13 @@ impl Sheet {
         languages: impl IntoIterator<Item = Language>,
         mut heading: impl FnMut(Language) -> Heading,
     ) -> Sheet {
-        let editions = languages.into_iter().map(|language| Edition {
+        let editions = languages.into_iter().map(|language| LanguageEdition {
             language,
             heading: heading(language),
             sections: Vec::new(),
             solutions: Vec::new(),
         });
-        Sheet { number: None, editions: editions.collect(), map: Vec::new() }
+        Sheet { number_in_course: None, editions: editions.collect(), map: Vec::new() }
     }
 
     /// Begins a section, to which the following steps belong.
@@ -88,7 +88,7 @@ impl Sheet {
     /// Adds a step to the current section.
     pub fn add_step(
         &mut self,
-        position: MapPosition,
+        position: BranchMapPosition,
         mut content: impl FnMut(&'static MessageCatalog) -> StepContent,
     ) {
         self.map.push(position);
@@ -111,21 +111,21 @@ impl Sheet {
     ///
     /// Its parent is the latest step that leads to the moment. It continues the last row if the parent is the step just
     /// before it, and otherwise begins a new row at the bottom.
-    pub fn next_position(&self, moment: MomentId, history: &History) -> MapPosition {
+    pub fn next_map_position(&self, moment: MomentId, history: &History) -> BranchMapPosition {
         let last_row = self.map.last().map_or(0, |step| step.row);
         let Some(parent_index) = self.map.iter().rposition(|step| history.is_ancestor(step.moment, moment))
         else {
-            return MapPosition { moment, row: last_row + 1, column: 1, up: 0 };
+            return BranchMapPosition { moment, row: last_row + 1, column: 1, up: 0 };
         };
 
         let parent = &self.map[parent_index];
         let follows_last_step = parent_index + 1 == self.map.len();
         let row = if follows_last_step { last_row } else { last_row + 1 };
-        MapPosition { moment, row, column: parent.column + 1, up: row - parent.row }
+        BranchMapPosition { moment, row, column: parent.column + 1, up: row - parent.row }
     }
 
     /// The values for one `<article>` of the page: an edition, the map of the run, and links to the sheets of `course`.
-    pub fn article(&self, edition: &Edition, course: &[Sheet]) -> Value {
+    pub fn article_values(&self, edition: &LanguageEdition, course: &[Sheet]) -> Value {
         let language = edition.language;
         let other_editions = self.editions.iter().filter(|other| other.language != language);
         let others: Vec<Value> = other_editions.map(|other| self.link(other)).collect();
@@ -148,15 +148,15 @@ impl Sheet {
     }
 
     /// What the template needs to link to an edition.
-    fn link(&self, edition: &Edition) -> Value {
-        let Edition { language, heading, .. } = edition;
+    fn link(&self, edition: &LanguageEdition) -> Value {
+        let LanguageEdition { language, heading, .. } = edition;
         let code = language.code();
-        let anchor = match self.number {
+        let anchor = match self.number_in_course {
             Some(number) => format!("{code}-{number}"),
             None => code.into(),
         };
         // The template expects 0 outside a course.
-        let number = self.number.unwrap_or(0);
+        let number = self.number_in_course.unwrap_or(0);
 
         // A language that only some lessons have has no catalog to give its name.
         let label = if language.has_catalog() {

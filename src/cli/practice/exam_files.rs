@@ -1,9 +1,9 @@
 //! Where an exam and its answer key are written. They never share a file, so that handing out the exam gives nothing
 //! away.
 
-use super::sheet::{self, Exam, Part, Sheet};
+use super::sheet::{self, ExamPart, ExamRequest, Sheet};
 use crate::cli::args::PracticeArguments;
-use crate::cli::outputs::Content;
+use crate::cli::outputs::OutputKind;
 use crate::cli::report::{self, CommandResult};
 use crate::cli::script::open_output;
 use crate::i18n::MessageCatalog;
@@ -11,7 +11,11 @@ use crate::model::{Diagnostic, UiText};
 use std::path::{Path, PathBuf};
 
 /// Writes the exam and its key, and tells the teacher whatever the command line does not show.
-pub fn write(exam: &Exam<'_>, arguments: &PracticeArguments, catalog: &MessageCatalog) -> CommandResult {
+pub fn write(
+    exam: &ExamRequest<'_>,
+    arguments: &PracticeArguments,
+    catalog: &MessageCatalog,
+) -> CommandResult {
     let key_path = arguments.key.clone().or_else(|| key_beside(arguments.output.as_deref()?));
     if let (Some(exam), Some(key)) = (&arguments.output, &key_path)
         && resolved(exam) == resolved(key)
@@ -20,17 +24,21 @@ pub fn write(exam: &Exam<'_>, arguments: &PracticeArguments, catalog: &MessageCa
             .with("file", key.display().to_string())
             .into());
     }
-    let exam_file = open_output(None, arguments.output.as_deref(), Content::Page)?;
+    let exam_file = open_output(None, arguments.output.as_deref(), OutputKind::Page)?;
 
     let sheet = Sheet::new(exam, catalog.language)?;
-    let key_file = open_output(None, key_path.as_deref(), Content::Key { fingerprint: &sheet.fingerprint })?;
+    let key_file =
+        open_output(None, key_path.as_deref(), OutputKind::AnswerKey { fingerprint: &sheet.fingerprint })?;
     if let Some(key_file) = key_file {
-        report::replace_file(key_file, sheet.page(Part::Key))?;
+        report::replace_file(key_file, sheet.page(ExamPart::AnswerKey))?;
     }
-    let status = report::write_or_print(exam_file, &sheet.page(Part::Questions))?;
+    let status = report::write_or_print(exam_file, &sheet.page(ExamPart::Questions))?;
 
     if arguments.seed.is_none() {
-        report::notice(&UiText::plain("practice.sheet.seed").with("seed", exam.seed.to_string()), catalog);
+        report::print_notice(
+            &UiText::plain("practice.sheet.seed").with("seed", exam.seed.to_string()),
+            catalog,
+        );
     }
     if arguments.key.is_none() {
         let notice = match key_path {
@@ -39,7 +47,7 @@ pub fn write(exam: &Exam<'_>, arguments: &PracticeArguments, catalog: &MessageCa
                 UiText::plain("practice.sheet.no-key").with("command", key_command(exam, &sheet, catalog))
             }
         };
-        report::notice(&notice, catalog);
+        report::print_notice(&notice, catalog);
     }
     Ok(status)
 }
@@ -60,8 +68,8 @@ fn key_beside(exam: &Path) -> Option<PathBuf> {
 }
 
 /// The command that writes the key of a printed exam. The fingerprint in the files' names keeps other exams safe.
-fn key_command(exam: &Exam<'_>, sheet: &Sheet, catalog: &MessageCatalog) -> String {
-    let command = sheet::command(exam, catalog.language);
+fn key_command(exam: &ExamRequest<'_>, sheet: &Sheet, catalog: &MessageCatalog) -> String {
+    let command = sheet::command_to_regenerate(exam, catalog.language);
     let name = format!("exam-{}", sheet.fingerprint);
     format!("{command} -o {name}.html --key {name}-key.html")
 }

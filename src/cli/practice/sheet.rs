@@ -4,11 +4,11 @@
 //! If possible, the last question is of another kind: it names a wrong answer, and asks for a run in which that answer
 //! does harm.
 //!
-//! A *rule* is the subject of a kind of question. A question about one step of one node has a *case*, and its *givens*
-//! are the table of the state that it starts from. The *key* is the part of the exam with the solutions. The values in
-//! `context!` have the names that `sheet.html` uses.
+//! A *rule* is the subject of a kind of question. A question about one step of one node has a *case*, and its *given
+//! state* is the table of the state that it starts from. The *key* is the part of the exam with the solutions. The
+//! values in `context!` have the names that `sheet.html` uses.
 
-use crate::cli::page::{languages_from, render};
+use crate::cli::page::{languages_starting_with, render};
 use crate::diagram::overview;
 use crate::explain::step::{StepDescriber, StepDescription};
 use crate::i18n::{Language, MessageCatalog};
@@ -16,7 +16,8 @@ use crate::model::{Datum, Diagnostic, Event, Facts};
 use crate::session::describe;
 use crate::sim::Step;
 use crate::teaching::practice::{
-    Consequence, ExampleRun, Givens, Pool, Question, Rule, elsewhere as case_with_harm, rule as node_rule,
+    CasePool, Consequence, ExampleRun, GivenState, Question, Rule, one_node_rule as node_rule,
+    other_case_with_harm as case_with_harm,
 };
 use minijinja::{Value, context};
 use siphasher::sip::SipHasher13;
@@ -33,7 +34,7 @@ const TIMELINE_WIDTH: usize = 72;
 const HUES: u64 = 4;
 
 /// What the command line asks for.
-pub struct Exam<'a> {
+pub struct ExamRequest<'a> {
     pub rules: Vec<Rule>,
     /// The topics as they were given, to print the command that makes the same sheet.
     pub topics: &'a [&'a str],
@@ -91,9 +92,9 @@ impl ExamQuestion {
 
 /// Which part of an exam a file contains.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Part {
+pub enum ExamPart {
     Questions,
-    Key,
+    AnswerKey,
 }
 
 /// An exam with its solutions, in every language.
@@ -104,26 +105,26 @@ pub struct Sheet {
 
 impl Sheet {
     /// Draws the questions at random. The language `first` is shown first, and sets the level of detail.
-    pub fn new(exam: &Exam<'_>, first: Language) -> Result<Sheet, Diagnostic> {
-        let mut pool = Pool::new(exam.seed, interleave(&exam.rules));
+    pub fn new(exam: &ExamRequest<'_>, first: Language) -> Result<Sheet, Diagnostic> {
+        let mut pool = CasePool::new(exam.seed, interleave(&exam.rules));
         let mut questions = Vec::new();
         for _ in 1..exam.count {
-            questions.push(ExamQuestion { question: pool.question()?, harm: None });
+            questions.push(ExamQuestion { question: pool.next_question()?, harm: None });
         }
         questions.push(last_question(&mut pool)?);
 
-        let languages = languages_from(first).into_iter();
+        let languages = languages_starting_with(first).into_iter();
         let articles = languages.map(|language| article(exam, &questions, language)).collect();
         Ok(Sheet { articles, fingerprint: fingerprint(&questions) })
     }
 
-    pub fn page(&self, part: Part) -> String {
-        render(PAGE, context! { articles => self.articles.clone(), is_key => part == Part::Key })
+    pub fn page(&self, part: ExamPart) -> String {
+        render(PAGE, context! { articles => self.articles.clone(), is_key => part == ExamPart::AnswerKey })
     }
 }
 
 /// The values with which the template shows the exam in one language.
-fn article(exam: &Exam<'_>, questions: &[ExamQuestion], language: Language) -> Value {
+fn article(exam: &ExamRequest<'_>, questions: &[ExamQuestion], language: Language) -> Value {
     let catalog = language.catalog();
     let total: usize = questions.iter().map(ExamQuestion::points).sum();
     let edition = catalog.fill(
@@ -135,7 +136,7 @@ fn article(exam: &Exam<'_>, questions: &[ExamQuestion], language: Language) -> V
         code => language.code(),
         title => exam.title.unwrap_or(catalog.get("practice.sheet.title")),
         language => catalog.get("page.language"),
-        command => command(exam, language),
+        command => command_to_regenerate(exam, language),
         words => Value::from_pairs(catalog.all()),
         edition,
         total,
@@ -148,14 +149,14 @@ fn fingerprint(questions: &[ExamQuestion]) -> String {
     let mut hasher = SipHasher13::new();
     for ExamQuestion { question, harm } in questions {
         let wrong_answer = harm.as_ref().map_or_default(|harm| harm.answer.to_string());
-        hasher.write(format!("{} {wrong_answer}\n", question.identity()).as_bytes());
+        hasher.write(format!("{} {wrong_answer}\n", question.stable_id()).as_bytes());
     }
     format!("{:08x}", hasher.finish() as u32)
 }
 
 /// The command that makes this sheet again. The exam must not show it.
-pub fn command(exam: &Exam<'_>, language: Language) -> String {
-    let Exam { topics, count, seed, title, .. } = exam;
+pub fn command_to_regenerate(exam: &ExamRequest<'_>, language: Language) -> String {
+    let ExamRequest { topics, count, seed, title, .. } = exam;
     let about = if topics.is_empty() { String::new() } else { format!(" --about {}", topics.join(",")) };
     let detail = if language.is_detailed() { "field" } else { "plain" };
     let title = title.map_or_default(|title| format!(" --title='{}'", title.replace('\'', r"'\''")));
@@ -181,10 +182,10 @@ fn interleave(rules: &[Rule]) -> Vec<Rule> {
 }
 
 /// A question in which a wrong answer does harm, if one can be found. Otherwise the next question of the pool.
-fn last_question(pool: &mut Pool) -> Result<ExamQuestion, Diagnostic> {
+fn last_question(pool: &mut CasePool) -> Result<ExamQuestion, Diagnostic> {
     let mut harmless = Vec::new();
     for _ in 0..MAX_ATTEMPTS {
-        let question = pool.question()?;
+        let question = pool.next_question()?;
         if let Some(harm) = find_harm(&question) {
             return Ok(ExamQuestion { question, harm: Some(harm) });
         }
@@ -203,9 +204,9 @@ fn harmful_variant(question: &Question) -> Option<ExamQuestion> {
     for index in 0..case.answers().count() {
         // The same answer may have another index in the other case.
         if let Some((other_case, Consequence::Harm(example))) = case_with_harm(case, index)
-            && let Some(answer) = case.answer_index_in(&other_case, index)
+            && let Some(answer) = case.same_answer_index_in(&other_case, index)
         {
-            let question = Question::Node(other_case.into());
+            let question = Question::AsOneNode(other_case.into());
             return Some(ExamQuestion { question, harm: Some(Harm { answer, example }) });
         }
     }
@@ -215,7 +216,7 @@ fn harmful_variant(question: &Question) -> Option<ExamQuestion> {
 /// The first answer to a question that does harm.
 fn find_harm(question: &Question) -> Option<Harm> {
     let case = question.case()?;
-    (0..case.answers().count()).find_map(|answer| match case.answer(answer) {
+    (0..case.answers().count()).find_map(|answer| match case.consequence_of_answer(answer) {
         Consequence::Harm(example) => Some(Harm { answer, example }),
         _ => None,
     })
@@ -236,7 +237,7 @@ fn render_question(exam_question: &ExamQuestion, catalog: &'static MessageCatalo
     let marking = Datum::texts(criteria);
 
     let correct_index = question.correct_index();
-    let givens = question.givens();
+    let given_state = question.given_state();
     let state_after = match question.case() {
         Some(case) if harm.is_none() => Some(case.persistent_state_after(catalog)),
         _ => None,
@@ -244,14 +245,14 @@ fn render_question(exam_question: &ExamQuestion, catalog: &'static MessageCatalo
     context! {
         protocol => catalog.get(&format!("protocol.{}", question.rule().protocol)),
         intro => catalog.format(&question.intro()),
-        table => table(&givens, catalog),
-        timeline => givens.timeline(TIMELINE_WIDTH),
+        table => table(&given_state, catalog),
+        timeline => given_state.client_timeline_lines(TIMELINE_WIDTH),
         message => question.message_text().map(|message| catalog.format(&message)),
-        facts => question.facts().iter().map(|fact| catalog.format(fact)).collect::<Vec<_>>(),
+        facts => question.extra_facts().iter().map(|fact| catalog.format(fact)).collect::<Vec<_>>(),
         asks => catalog.format(&question.question_text()),
         answer => answer_text(question, correct_index, catalog),
         after => state_after,
-        why => question.why(catalog),
+        why => question.explanation(catalog),
         remember => catalog.format(&question.takeaway()),
         points => catalog.fill("practice.sheet.points", &[("count", exam_question.points().into())]),
         marking => catalog.fill("practice.sheet.marking", &[("list", marking)]),
@@ -261,23 +262,23 @@ fn render_question(exam_question: &ExamQuestion, catalog: &'static MessageCatalo
 }
 
 /// The table of the given state.
-fn table(givens: &Givens, catalog: &MessageCatalog) -> Value {
+fn table(given_state: &GivenState, catalog: &MessageCatalog) -> Value {
     let mut rows = Vec::new();
-    for (row, (name, texts)) in givens.rows(catalog).into_iter().enumerate() {
+    for (row, (name, texts)) in given_state.rows(catalog).into_iter().enumerate() {
         let mut cells = Vec::new();
         for (column, text) in texts.into_iter().enumerate() {
-            cells.push(context! { text, class => color_class(givens, row, column) });
+            cells.push(context! { text, class => color_class(given_state, row, column) });
         }
         rows.push(context! { name, cells });
     }
-    context! { headings => givens.headings(catalog), rows, legend => givens.legend("✓", catalog) }
+    context! { headings => given_state.headings(catalog), rows, legend => given_state.legend("✓", catalog) }
 }
 
 /// The class that colors a cell, if it holds a log entry. The columns of the log follow those of the other state.
-fn color_class(givens: &Givens, row: usize, column: usize) -> Option<String> {
-    let node = givens.table.rows.get(row)?.id;
-    let log_column = column.checked_sub(givens.table.columns.len())?;
-    let tile = givens.table.grid.columns.get(log_column)?.tiles[node.index()].as_ref()?;
+fn color_class(given_state: &GivenState, row: usize, column: usize) -> Option<String> {
+    let node = given_state.table.rows.get(row)?.id;
+    let log_column = column.checked_sub(given_state.table.columns.len())?;
+    let tile = given_state.table.grid.columns.get(log_column)?.tiles[node.index()].as_ref()?;
 
     // Hue 0 has a class of its own, and the others take turns.
     let hue = if tile.hue == 0 { 0 } else { 1 + (tile.hue - 1) % HUES };
@@ -287,12 +288,12 @@ fn color_class(givens: &Givens, row: usize, column: usize) -> Option<String> {
 /// A run that goes wrong: the state of all nodes at its start, its steps, and the harm.
 fn render_run(example: &ExampleRun, catalog: &'static MessageCatalog) -> Value {
     let history = example.session.history();
-    let start = history.cluster_at(example.begin).facts();
+    let start = history.cluster_at(example.before_wrong_answer).facts();
     let mut reader = StepDescriber::new(history);
 
     let mut steps = Vec::new();
-    for id in history.path(history.cursor()).into_iter().filter(|id| *id > example.begin) {
-        let Some(description) = reader.read(id) else { continue };
+    for id in history.path(history.cursor()).into_iter().filter(|id| *id > example.before_wrong_answer) {
+        let Some(description) = reader.describe(id) else { continue };
 
         // Switching a bug on and off is only the means by which the simulator makes the mistake.
         if !matches!(description.step.event, Event::InjectBug(_) | Event::FixBug(_)) {
@@ -306,17 +307,17 @@ fn render_run(example: &ExampleRun, catalog: &'static MessageCatalog) -> Value {
 }
 
 /// The state of all nodes, without the columns that a reader does not need to follow a run.
-fn start_of_run(facts: &Facts) -> Givens {
+fn start_of_run(facts: &Facts) -> GivenState {
     let has_leader = facts.newest_leader().is_some();
 
-    let mut givens = Givens::of_table(overview::of(facts).table);
-    givens.table.columns.retain(|column| match column.id {
+    let mut given_state = GivenState::of_table(overview::of(facts).table);
+    given_state.table.columns.retain(|column| match column.id {
         "timeout" | "next" | "store" => false,
         "match" => has_leader,
         _ => true,
     });
-    givens.table.grid.columns.retain(|column| column.tiles.iter().any(Option::is_some));
-    givens
+    given_state.table.grid.columns.retain(|column| column.tiles.iter().any(Option::is_some));
+    given_state
 }
 
 /// Describes a step of a run that begins in the state `start`. The first step is the mistake.
@@ -340,7 +341,7 @@ fn describe_step(
         if was_in_flight {
             sentences.push(catalog.get("practice.sheet.in-flight").into());
         }
-        sentences.extend(description.in_full(catalog).into_iter().map(|(text, _)| text));
+        sentences.extend(description.sentences_with_rules(catalog).into_iter().map(|(text, _)| text));
     }
     describe::join_sentences(sentences.into_iter())
 }

@@ -43,13 +43,13 @@ pub struct AssignedLesson {
 }
 
 /// A question that some students answered wrongly at first.
-pub struct Missed<'a> {
+pub struct MissedQuestion<'a> {
     pub lesson: &'a AssignedLesson,
     pub task: &'a str,
-    pub wrong: usize,
-    pub answered: usize,
+    pub wrong_count: usize,
+    pub answered_count: usize,
     /// The id of the wrong option that was chosen most often.
-    pub option: String,
+    pub commonest_wrong_option: String,
 }
 
 impl AssignedLesson {
@@ -62,12 +62,12 @@ impl AssignedLesson {
             match task.kind {
                 TaskKind::Read => {}
                 TaskKind::Predict => questions.push(id),
-                TaskKind::Act if lesson.is_mission(index) => missions.push(id),
-                TaskKind::Act => exercises.push(id),
+                TaskKind::Exercise if lesson.is_mission(index) => missions.push(id),
+                TaskKind::Exercise => exercises.push(id),
             }
         }
 
-        let guesses = questions.iter().filter(|id| lesson.is_guess(id)).cloned().collect();
+        let guesses = questions.iter().filter(|id| lesson.is_unscored_guess(id)).cloned().collect();
         AssignedLesson {
             id: lesson.id.get_ref().clone(),
             lesson: Some(lesson),
@@ -82,7 +82,7 @@ impl AssignedLesson {
     /// The mission of a built-in lesson that has this address in a link, such as `raft-commit/both-sides`.
     fn of_mission(address: &str) -> Option<AssignedLesson> {
         let (id, task) = address.split_once('/')?;
-        let (lesson, index) = library::with_task(library::lesson(id).ok()?, task);
+        let (lesson, index) = library::locate_task(library::lesson(id).ok()?, task);
         let index = index.filter(|index| lesson.is_mission(*index))?;
 
         let mission = lesson.tasks[index].id.get_ref().clone();
@@ -133,7 +133,7 @@ impl AssignedLesson {
     }
 
     /// The lessons that at least one student has a record of, the built-in ones first.
-    pub fn begun(class: &[&Progress]) -> Vec<AssignedLesson> {
+    pub fn all_begun_by(class: &[&Progress]) -> Vec<AssignedLesson> {
         let mut names = Vec::from_iter(record_names(class));
         names.sort_by_cached_key(|name| position_in_course(name));
         names.into_iter().map(|name| AssignedLesson::of_record(name, class)).collect()
@@ -149,7 +149,7 @@ impl AssignedLesson {
 
         let records = class.iter().filter_map(|progress| progress.lessons.get(name));
         let questions = distinct(records.clone().flat_map(|record| record.answers.keys().cloned()));
-        let is_guess = |id: &&String| records.clone().any(|record| record.has_guessed(id));
+        let is_guess = |id: &&String| records.clone().any(|record| record.was_unscored_guess(id));
         let guesses = questions.iter().filter(is_guess).cloned().collect();
         let missions =
             distinct(records.clone().flat_map(|record| record.solved_missions().map(String::from)));
@@ -170,13 +170,13 @@ impl AssignedLesson {
     }
 
     /// Whether students are told that a question is not scored.
-    pub fn is_guess(&self, question: &str) -> bool {
+    pub fn is_unscored_guess(&self, question: &str) -> bool {
         self.guesses.iter().any(|guess| guess == question)
     }
 
     /// The ids of the questions that are not guesses.
     pub fn scored_questions(&self) -> impl Iterator<Item = &String> {
-        self.questions.iter().filter(|question| !self.is_guess(question))
+        self.questions.iter().filter(|question| !self.is_unscored_guess(question))
     }
 
     /// A student's record of this lesson. A mission alone is finished once it is solved.
@@ -187,14 +187,14 @@ impl AssignedLesson {
         if let Some(mission) = &self.lone_mission {
             record.retain_tasks(|task| task == mission);
             record.task.take_if(|task| task != mission);
-            record.known = false;
+            record.known_from_test = false;
             record.finished = record.solved_count() > 0;
         }
         Some(record)
     }
 
     /// The number of scored questions that were added too late for the student with this record.
-    pub fn never_asked(&self, record: &LessonRecord) -> usize {
+    pub fn never_asked_count(&self, record: &LessonRecord) -> usize {
         let name = self.record_name();
         self.scored_questions().filter(|question| record.was_never_asked(&name, question)).count()
     }
@@ -202,7 +202,7 @@ impl AssignedLesson {
     /// The title, or the id of an unknown lesson.
     pub fn title(&self, catalog: &MessageCatalog) -> String {
         let title = self.lesson.as_ref().and_then(|lesson| {
-            let mission = self.lone_mission.as_ref().and_then(|id| lesson.mission(lesson.task(id)?));
+            let mission = self.lone_mission.as_ref().and_then(|id| lesson.mission(lesson.task_index(id)?));
             mission.map_or(&lesson.title, |mission| &mission.title).get(catalog.language)
         });
         escape_controls(title.map_or(self.id.as_str(), |title| title.source.get_ref().trim())).into_owned()
@@ -211,7 +211,7 @@ impl AssignedLesson {
 
 /// The position of a lesson in the course. Lessons outside it come after the last one.
 fn position_in_course(id: &str) -> usize {
-    course::in_order().take_while(|card| card.id != id).count()
+    course::all_lessons_in_order().take_while(|card| card.id != id).count()
 }
 
 /// The names of all records in a class.
@@ -228,7 +228,7 @@ fn expand(name: &str) -> Result<Option<Vec<String>>, Diagnostic> {
     if built_in_ids().any(|id| id == name) {
         return Ok(Some(vec![name.into()]));
     }
-    if let Some(group) = groups::ids(name) {
+    if let Some(group) = groups::lesson_ids(name) {
         return Ok(Some(group));
     }
     if Path::new(name).is_dir() {
@@ -238,16 +238,16 @@ fn expand(name: &str) -> Result<Option<Vec<String>>, Diagnostic> {
 }
 
 /// The questions with the most wrong first answers. Among equals, the one that fewer students answered comes first.
-pub fn most_missed<'a>(lessons: &'a [AssignedLesson], class: &[&Progress]) -> Vec<Missed<'a>> {
+pub fn most_missed<'a>(lessons: &'a [AssignedLesson], class: &[&Progress]) -> Vec<MissedQuestion<'a>> {
     let mut missed_questions = Vec::new();
     for lesson in lessons {
         let records: Vec<_> = class.iter().filter_map(|progress| lesson.record(progress)).collect();
         for task in &lesson.questions {
-            missed_questions.extend(Missed::tally(lesson, task, &records));
+            missed_questions.extend(MissedQuestion::tally(lesson, task, &records));
         }
     }
 
-    missed_questions.sort_by_key(|missed| (std::cmp::Reverse(missed.wrong), missed.answered));
+    missed_questions.sort_by_key(|missed| (std::cmp::Reverse(missed.wrong_count), missed.answered_count));
     missed_questions.truncate(MAX_LISTED_QUESTIONS);
     missed_questions
 }
@@ -256,12 +256,16 @@ pub fn most_missed<'a>(lessons: &'a [AssignedLesson], class: &[&Progress]) -> Ve
 pub struct MissedTexts {
     pub question: String,
     /// The most frequent wrong answer, if the lesson still has it.
-    pub usual_answer: Option<String>,
+    pub commonest_wrong_answer: Option<String>,
 }
 
-impl<'a> Missed<'a> {
+impl<'a> MissedQuestion<'a> {
     /// Counts the answers to one question. Returns `None` if none of them is wrong.
-    fn tally(lesson: &'a AssignedLesson, task: &'a str, records: &[LessonRecord]) -> Option<Missed<'a>> {
+    fn tally(
+        lesson: &'a AssignedLesson,
+        task: &'a str,
+        records: &[LessonRecord],
+    ) -> Option<MissedQuestion<'a>> {
         let answers: Vec<_> = records.iter().filter_map(|record| record.answers.get(task)).collect();
 
         let mut wrong_by_option: BTreeMap<&str, usize> = BTreeMap::new();
@@ -270,8 +274,14 @@ impl<'a> Missed<'a> {
         }
 
         let (option, _) = wrong_by_option.iter().max_by_key(|(_, count)| **count)?;
-        let wrong = wrong_by_option.values().sum();
-        Some(Missed { lesson, task, wrong, answered: answers.len(), option: option.to_string() })
+        let wrong_count = wrong_by_option.values().sum();
+        Some(MissedQuestion {
+            lesson,
+            task,
+            wrong_count,
+            answered_count: answers.len(),
+            commonest_wrong_option: option.to_string(),
+        })
     }
 
     /// The texts of the question and of its usual wrong answer. `None` if the lesson is unknown.
@@ -280,21 +290,21 @@ impl<'a> Missed<'a> {
 
         // The texts may contain values from the lesson's run, so the lesson is played.
         let runner = Runner::new(lesson.clone(), catalog.language).ok()?;
-        let index = lesson.task(self.task)?;
+        let index = lesson.task_index(self.task)?;
         let task = &lesson.tasks[index];
         let played_task = runner.playthrough().played_tasks.get(index)?;
-        let facts = &played_task.begin.facts;
+        let facts = &played_task.start_state.facts;
 
         let question = one_line(&runner.fill(&task.text, facts));
-        let option = task.options.iter().find(|option| *option.id.get_ref() == self.option);
-        let usual_answer = option.map(|option| one_line(&runner.fill(&option.text, facts)));
-        Some(MissedTexts { question, usual_answer })
+        let option = task.options.iter().find(|option| *option.id.get_ref() == self.commonest_wrong_option);
+        let commonest_wrong_answer = option.map(|option| one_line(&runner.fill(&option.text, facts)));
+        Some(MissedTexts { question, commonest_wrong_answer })
     }
 }
 
 /// A text of a lesson without markup, line breaks or control characters.
 fn one_line(blocks: &[markup::Block]) -> String {
-    let paragraphs = markup::plain(blocks);
+    let paragraphs = markup::plain_lines(blocks);
     let lines = paragraphs.iter().flat_map(|paragraph| paragraph.lines()).map(String::from);
     escape_controls(&describe::join_sentences(lines)).into_owned()
 }

@@ -1,7 +1,7 @@
 //! `synod progress DIRECTORY`: a row for each student, as a table, CSV or JSON.
 
-use super::assignment::{AssignedLesson, Missed, most_missed};
-use super::formats::{csv_field, for_spreadsheets};
+use super::assignment::{AssignedLesson, MissedQuestion, most_missed};
+use super::formats::{csv_field, with_byte_order_mark};
 use super::results::{Counts, LessonResult};
 use super::students::{Student, readable_progress};
 use crate::i18n::MessageCatalog;
@@ -31,14 +31,18 @@ struct Column {
 }
 
 static COLUMNS: [Column; 3] = [
-    Column { heading: "class.finished", count: |it| it.finished, out_of: Some(|it| it.assigned) },
-    Column { heading: "class.right", count: |it| it.right, out_of: Some(|it| it.questions) },
+    Column {
+        heading: "class.finished",
+        count: |it| it.lessons_finished,
+        out_of: Some(|it| it.lessons_assigned),
+    },
+    Column { heading: "class.right", count: |it| it.right_at_first, out_of: Some(|it| it.questions) },
     Column { heading: "class.unanswered", count: |it| it.questions - it.answered, out_of: None },
 ];
 static OPTIONAL_COLUMNS: [Column; 5] = [
     Column { heading: "class.corrected", count: |it| it.corrected, out_of: None },
-    Column { heading: "class.not-asked", count: |it| it.not_asked, out_of: None },
-    Column { heading: "class.solved", count: |it| it.solved, out_of: Some(|it| it.missions) },
+    Column { heading: "class.not-asked", count: |it| it.questions_added_later, out_of: None },
+    Column { heading: "class.solved", count: |it| it.missions_solved, out_of: Some(|it| it.missions) },
     Column { heading: "class.exercises", count: |it| it.exercises_solved, out_of: Some(|it| it.exercises) },
     Column { heading: "class.hints", count: |it| it.hints, out_of: None },
 ];
@@ -48,7 +52,7 @@ impl Report<'_> {
         self.lessons.iter().map(|lesson| LessonResult::of(lesson, progress)).collect()
     }
 
-    fn missed(&self) -> Vec<Missed<'_>> {
+    fn missed(&self) -> Vec<MissedQuestion<'_>> {
         most_missed(self.lessons, &readable_progress(self.students))
     }
 
@@ -114,34 +118,34 @@ impl Report<'_> {
     /// The totals, the status of each lesson, and the error if the student's file cannot be read.
     pub fn csv(&self) -> String {
         let mut header = vec!["student"];
-        header.extend(Counts::default().leading_fields().map(|(name, _)| name));
+        header.extend(Counts::default().fields_before_lessons().map(|(name, _)| name));
         header.extend(self.lessons.iter().map(|lesson| lesson.id.as_str()));
         header.push("error");
-        header.extend(Counts::default().trailing_fields().map(|(name, _)| name));
+        header.extend(Counts::default().fields_after_lessons().map(|(name, _)| name));
 
         let mut lines = vec![join(header.into_iter().map(csv_field), ",")];
         for student in self.students {
             lines.push(join(self.csv_row(student).iter().map(|cell| csv_field(cell)), ","));
         }
-        for_spreadsheets(lines.join("\n") + "\n")
+        with_byte_order_mark(lines.join("\n") + "\n")
     }
 
     fn csv_row(&self, student: &Student) -> Vec<String> {
         let mut row = vec![student.name.clone()];
         let Some(progress) = &student.progress else {
             let blank = Counts::default();
-            row.extend(vec![String::new(); blank.leading_fields().len() + self.lessons.len()]);
+            row.extend(vec![String::new(); blank.fields_before_lessons().len() + self.lessons.len()]);
             row.extend(self.problem(student));
-            row.extend(blank.trailing_fields().map(|_| String::new()));
+            row.extend(blank.fields_after_lessons().map(|_| String::new()));
             return row;
         };
 
         let results = self.results(progress);
         let total = Counts::total(&results);
-        row.extend(total.leading_fields().map(|(_, count)| count.to_string()));
+        row.extend(total.fields_before_lessons().map(|(_, count)| count.to_string()));
         row.extend(results.iter().map(|result| result.status.name().into()));
         row.push(self.problem(student).unwrap_or_default());
-        row.extend(total.trailing_fields().map(|(_, count)| count.to_string()));
+        row.extend(total.fields_after_lessons().map(|(_, count)| count.to_string()));
         row
     }
 
@@ -159,11 +163,11 @@ impl Report<'_> {
         for missed in self.missed() {
             let texts = missed.texts(self.catalog);
             let question = texts.as_ref().map(|texts| &texts.question);
-            let answer = texts.as_ref().and_then(|texts| texts.usual_answer.as_ref());
+            let answer = texts.as_ref().and_then(|texts| texts.commonest_wrong_answer.as_ref());
             missed_questions.push(json!({
-                "lesson": missed.lesson.id, "task": missed.task, "question": question, "wrong": missed.wrong,
-                "answered": missed.answered, "option": missed.option, "answer": answer,
-                "guess": missed.lesson.is_guess(missed.task),
+                "lesson": missed.lesson.id, "task": missed.task, "question": question, "wrong": missed.wrong_count,
+                "answered": missed.answered_count, "option": missed.commonest_wrong_option, "answer": answer,
+                "guess": missed.lesson.is_unscored_guess(missed.task),
             }));
         }
 
@@ -178,10 +182,10 @@ impl Report<'_> {
         let results = self.results(progress);
         let total = Counts::total(&results);
 
-        add_fields(&mut row, &total.leading_fields());
+        add_fields(&mut row, &total.fields_before_lessons());
         row["lessons"] =
             self.lessons.iter().zip(results).map(|(lesson, result)| result_json(lesson, result)).collect();
-        add_fields(&mut row, &total.trailing_fields());
+        add_fields(&mut row, &total.fields_after_lessons());
         row
     }
 }
@@ -189,10 +193,10 @@ impl Report<'_> {
 fn result_json(lesson: &AssignedLesson, result: LessonResult) -> Value {
     let LessonResult { status, counts, solved_missions } = result;
     let mut object = json!({
-        "id": lesson.id, "status": status.name(), "right": counts.right, "answered": counts.answered,
+        "id": lesson.id, "status": status.name(), "right": counts.right_at_first, "answered": counts.answered,
         "questions": counts.questions,
     });
-    add_fields(&mut object, &counts.trailing_fields());
+    add_fields(&mut object, &counts.fields_after_lessons());
     object["solved_missions"] = solved_missions.into();
     object
 }
@@ -204,7 +208,7 @@ fn add_fields(object: &mut Value, fields: &[(&str, usize)]) {
 }
 
 /// The list of missed questions after a blank line, or nothing if there are none.
-pub fn missed_text(questions: &[Missed<'_>], catalog: &MessageCatalog) -> String {
+pub fn missed_text(questions: &[MissedQuestion<'_>], catalog: &MessageCatalog) -> String {
     if questions.is_empty() {
         return String::new();
     }
@@ -217,8 +221,9 @@ pub fn missed_text(questions: &[Missed<'_>], catalog: &MessageCatalog) -> String
 }
 
 /// How many students missed a question, the question itself, and their usual answer.
-fn describe_missed(missed: &Missed<'_>, catalog: &MessageCatalog) -> String {
-    let count = UiText::plain("kept.wrong").with("count", missed.wrong).with("of", missed.answered);
+fn describe_missed(missed: &MissedQuestion<'_>, catalog: &MessageCatalog) -> String {
+    let count =
+        UiText::plain("kept.wrong").with("count", missed.wrong_count).with("of", missed.answered_count);
     let count = catalog.format(&count);
 
     // Of an unknown lesson, only the ids are known.
@@ -231,13 +236,13 @@ fn describe_missed(missed: &Missed<'_>, catalog: &MessageCatalog) -> String {
     };
 
     let mut heading = vec![count, missed.lesson.title(catalog)];
-    if missed.lesson.is_guess(missed.task) {
+    if missed.lesson.is_unscored_guess(missed.task) {
         heading.push(catalog.get("class.guess").into());
     }
 
     let mut text = format!("\n  {}\n", heading.join("  "));
     text += &indented(&texts.question);
-    if let Some(answer) = texts.usual_answer {
+    if let Some(answer) = texts.commonest_wrong_answer {
         text += &indented(&catalog.format(&UiText::plain("class.usual-answer").with("text", answer)));
     }
     text

@@ -5,7 +5,7 @@ use crate::model::lookalike::fold_char;
 use crate::util::text::{escape_controls, join};
 
 /// Adds a byte order mark to non-ASCII text, which spreadsheets need to recognize UTF-8.
-pub fn for_spreadsheets(table: String) -> String {
+pub fn with_byte_order_mark(table: String) -> String {
     if table.is_ascii() { table } else { format!("\u{feff}{table}") }
 }
 

@@ -9,18 +9,18 @@ use std::collections::BTreeSet;
 /// The figures of one lesson, or their sums. Like the score that students see, they leave out guesses.
 #[derive(Default)]
 pub struct Counts {
-    pub finished: usize,
-    pub assigned: usize,
+    pub lessons_finished: usize,
+    pub lessons_assigned: usize,
     /// The right first answers.
-    pub right: usize,
+    pub right_at_first: usize,
     pub answered: usize,
     /// The questions that the student has had or will get, including answered ones that have since been removed.
     pub questions: usize,
     /// The wrong first answers that were followed by a right one.
     pub corrected: usize,
     /// The questions that were added too late for the student.
-    pub not_asked: usize,
-    pub solved: usize,
+    pub questions_added_later: usize,
+    pub missions_solved: usize,
     pub missions: usize,
     pub exercises_solved: usize,
     pub exercises: usize,
@@ -31,14 +31,14 @@ impl Counts {
     pub fn total(results: &[LessonResult]) -> Counts {
         let mut total = Counts::default();
         for LessonResult { counts, .. } in results {
-            total.finished += counts.finished;
-            total.assigned += counts.assigned;
-            total.right += counts.right;
+            total.lessons_finished += counts.lessons_finished;
+            total.lessons_assigned += counts.lessons_assigned;
+            total.right_at_first += counts.right_at_first;
             total.answered += counts.answered;
             total.questions += counts.questions;
             total.corrected += counts.corrected;
-            total.not_asked += counts.not_asked;
-            total.solved += counts.solved;
+            total.questions_added_later += counts.questions_added_later;
+            total.missions_solved += counts.missions_solved;
             total.missions += counts.missions;
             total.exercises_solved += counts.exercises_solved;
             total.exercises += counts.exercises;
@@ -48,22 +48,22 @@ impl Counts {
     }
 
     /// The fields that CSV and JSON have before the lessons.
-    pub fn leading_fields(&self) -> [(&'static str, usize); 5] {
+    pub fn fields_before_lessons(&self) -> [(&'static str, usize); 5] {
         [
-            ("finished", self.finished),
-            ("assigned", self.assigned),
-            ("right", self.right),
+            ("finished", self.lessons_finished),
+            ("assigned", self.lessons_assigned),
+            ("right", self.right_at_first),
             ("answered", self.answered),
             ("questions", self.questions),
         ]
     }
 
     /// The fields at the end. New ones go here, so that no column of a teacher's spreadsheet moves.
-    pub fn trailing_fields(&self) -> [(&'static str, usize); 7] {
+    pub fn fields_after_lessons(&self) -> [(&'static str, usize); 7] {
         [
             ("corrected", self.corrected),
-            ("not_asked", self.not_asked),
-            ("solved", self.solved),
+            ("not_asked", self.questions_added_later),
+            ("solved", self.missions_solved),
             ("missions", self.missions),
             ("exercises_solved", self.exercises_solved),
             ("exercises", self.exercises),
@@ -83,25 +83,25 @@ impl LessonResult {
     pub fn of(lesson: &AssignedLesson, progress: &Progress) -> LessonResult {
         let record = lesson.record(progress).unwrap_or_default();
         let solved_missions: Vec<String> = record.solved_missions().map(String::from).collect();
-        let score = Score::of_answers(&record, |task| lesson.is_guess(task));
-        let not_asked = lesson.never_asked(&record);
+        let score = Score::of_answers(&record, |task| lesson.is_unscored_guess(task));
+        let questions_added_later = lesson.never_asked_count(&record);
 
         // A task that has been removed still counts for those who did it.
-        let answered = record.answers.keys().filter(|task| !lesson.is_guess(task));
+        let answered = record.answers.keys().filter(|task| !lesson.is_unscored_guess(task));
         let questions = BTreeSet::from_iter(lesson.scored_questions().chain(answered));
         let missions = BTreeSet::from_iter(lesson.missions.iter().chain(&solved_missions));
         let exercises = lesson.exercises.iter().map(String::as_str);
         let exercises = BTreeSet::from_iter(exercises.chain(record.solved_exercises()));
 
         let counts = Counts {
-            finished: record.finished.into(),
-            assigned: 1,
-            right: score.right,
+            lessons_finished: record.finished.into(),
+            lessons_assigned: 1,
+            right_at_first: score.right_at_first,
             answered: score.answered,
-            questions: questions.len() - not_asked,
+            questions: questions.len() - questions_added_later,
             corrected: score.corrected,
-            not_asked,
-            solved: solved_missions.len(),
+            questions_added_later,
+            missions_solved: solved_missions.len(),
             missions: missions.len(),
             exercises_solved: record.solved_exercises().count(),
             exercises: exercises.len(),
@@ -110,7 +110,7 @@ impl LessonResult {
 
         // A mission that is opened alone stores no position, so that the student's place in the course stays as it is.
         let status = match LessonStatus::of_record(Some(&record)) {
-            LessonStatus::New if record.has_acted() => LessonStatus::Begun,
+            LessonStatus::New if record.has_hint_or_reached_goal() => LessonStatus::Begun,
             status => status,
         };
         LessonResult { status, counts, solved_missions }

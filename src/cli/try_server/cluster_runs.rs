@@ -10,7 +10,7 @@ use crate::checkers::grader::cases::FailedCase;
 use crate::checkers::grader::cluster::{self, PartialServer};
 use crate::cli::external_server;
 use crate::cli::report::{Failure, ProgressLine, timeout_advice};
-use crate::cli::what_if::Table;
+use crate::cli::what_if::PrintableRun;
 use crate::experiments::what_if::wording;
 use crate::experiments::what_if::{self as engine, Budget, FailingRun, WhatIfReport};
 use crate::i18n::argument_text;
@@ -39,7 +39,7 @@ impl Grader<'_> {
         let budget = Budget {
             seed: self.seed(),
             steps: self.arguments.steps,
-            checks_steps: true,
+            checks_server_steps: true,
             ..Budget::default()
         };
         let report = self.search(program.clone(), budget)?;
@@ -49,9 +49,9 @@ impl Grader<'_> {
         let timeout = program.first_error().filter(is_timeout);
         results.add_level(self.cluster_row(&report, timeout.as_ref()));
 
-        if let Some(finding) = cluster::failure(&report) {
+        if let Some(finding) = cluster::server_failure(&report) {
             self.explain_run(finding, results)?;
-            return Ok(Some(TestFailure::Cluster(finding.clone())));
+            return Ok(Some(TestFailure::FailingClusterRun(finding.clone())));
         }
         if let Some(error) = program.first_error().or_else(|| report.error.clone()) {
             results.add_paragraph(&self.catalog.format(&error));
@@ -73,10 +73,11 @@ impl Grader<'_> {
     /// Runs a cluster of this program, with a progress line.
     fn search(&self, program: Arc<dyn ExternalProgram>, budget: Budget) -> Result<WhatIfReport, Failure> {
         let mut progress_line = ProgressLine::begin();
-        let report = cluster::test(self.suite.protocol, program, budget, |report| {
+        let report = cluster::search_for_failure(self.suite.protocol, program, budget, |report| {
             if progress_line.is_visible() {
-                progress_line
-                    .update(&self.catalog.fill("try.searching", &wording::count_arguments(&report.safety)));
+                progress_line.update(
+                    &self.catalog.fill("try.searching", &wording::run_and_step_counts(&report.safety)),
+                );
             }
             !external_server::is_cancelled()
         });
@@ -84,7 +85,7 @@ impl Grader<'_> {
     }
 
     fn cluster_row(&self, report: &WhatIfReport, timeout: Option<&UiText>) -> LevelRow {
-        let failure = cluster::failure(report).map(|finding| &finding.failure);
+        let failure = cluster::server_failure(report).map(|finding| &finding.failure);
         let outcome = match (failure, timeout, &report.error) {
             (None, Some(_), _) => Outcome::Undecided,
             (None, None, None) => Outcome::Passed,
@@ -97,13 +98,13 @@ impl Grader<'_> {
             ("steps", report.safety.steps.into()),
             ("progress_runs", report.progress.runs.into()),
         ];
-        LevelRow { json_fields, ..self.row(self.suite.levels.len(), outcome) }
+        LevelRow { json_fields, ..self.level_row(self.suite.levels.len(), outcome) }
     }
 
     /// Says how to repeat the request that ended a search with an error.
     fn replay_advice(&self, report: &WhatIfReport) -> Option<String> {
         let request = argument_text(report.error.as_ref()?, "request")?;
-        let command = external_server::replay_command(&request, &self.arguments.command);
+        let command = external_server::command_to_resend(&request, &self.arguments.command);
         Some(self.catalog.fill("written.case", &[("case", command.into())]))
     }
 
@@ -121,7 +122,7 @@ impl Grader<'_> {
     fn verdict(&self, finding: &FailingRun) -> String {
         let text = wording::describe_failure(finding, self.catalog);
         let key = match finding.failure {
-            engine::Failure::WrongStep => return text,
+            engine::Failure::ServerBrokeRule => return text,
             engine::Failure::Stuck { .. } => "try.progress",
             engine::Failure::Violation(_) | engine::Failure::NotLinearizable(_) => "try.safety",
         };
@@ -132,20 +133,20 @@ impl Grader<'_> {
     fn explain_run(&self, finding: &FailingRun, results: &mut Results) -> Result<(), Failure> {
         results.add_paragraph(&self.verdict(finding));
         results.add_line("");
-        let table = Table::of(finding, self.ascii, self.catalog)?;
+        let table = PrintableRun::of(finding, self.ascii, self.catalog)?;
         for line in table.diagram.lines() {
             results.add_line(line);
         }
 
         if let Some((request, step)) = cluster::first_wrong_step(finding)? {
-            if !matches!(finding.failure, engine::Failure::WrongStep) {
+            if !matches!(finding.failure, engine::Failure::ServerBrokeRule) {
                 results.add_paragraph(&self.catalog.fill("try.wrong-step", &[("step", step.number.into())]));
             }
             return self.explain_step(&request, &step, results);
         }
 
         results.add_paragraph(self.catalog.get("try.final-state"));
-        for line in &table.final_state {
+        for line in &table.final_node_lines {
             results.add_line(line);
         }
         Ok(())
@@ -155,12 +156,12 @@ impl Grader<'_> {
     /// cancellation.
     pub fn demonstrate(&self, failure: &TestFailure) -> Result<Option<Demonstration>, Failure> {
         match failure {
-            TestFailure::Case { level, failed } => self.demonstrate_case(*level, failed),
-            TestFailure::Cluster(finding) => Ok(Some(Demonstration {
+            TestFailure::WrongResponse { level, failed } => self.demonstrate_case(*level, failed),
+            TestFailure::FailingClusterRun(finding) => Ok(Some(Demonstration {
                 session: Session::of_failing_run(finding)?,
                 caption: self.verdict(finding),
             })),
-            TestFailure::Incomplete | TestFailure::NotStarted | TestFailure::Other => Ok(None),
+            TestFailure::Incomplete | TestFailure::ServerNotStarted | TestFailure::Other => Ok(None),
         }
     }
 
@@ -177,7 +178,7 @@ impl Grader<'_> {
             return Ok(None);
         }
 
-        if let Some(finding) = cluster::failure(&report) {
+        if let Some(finding) = cluster::server_failure(&report) {
             let caption = self.catalog.fill("try.consequence", &[("verdict", self.verdict(finding).into())]);
             return Ok(Some(Demonstration { session: Session::of_failing_run(finding)?, caption }));
         }
@@ -188,7 +189,7 @@ impl Grader<'_> {
         let key = if report.error.is_some() { "try.no-cluster" } else { "try.no-harm" };
         Ok(Some(Demonstration {
             session,
-            caption: self.catalog.fill(key, &wording::count_arguments(&report.safety)),
+            caption: self.catalog.fill(key, &wording::run_and_step_counts(&report.safety)),
         }))
     }
 }

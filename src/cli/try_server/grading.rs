@@ -7,11 +7,11 @@
 
 use super::results::{LevelRow, Outcome, Results};
 use crate::catalog;
-use crate::checkers::grader::cases::{self, FailedCase, TestCase, is_failure, violation};
+use crate::checkers::grader::cases::{self, FailedCase, TestCase, broken_rule, lacks_valid_response};
 use crate::checkers::grader::explain;
 use crate::checkers::grader::levels::TestSuite;
 use crate::checkers::grader::runner::{self, LevelResult};
-use crate::checkers::grader::subject::ServerUnderTest;
+use crate::checkers::grader::server_under_test::ServerUnderTest;
 use crate::cli::args::TryArguments;
 use crate::cli::external_server::{self, ProgramLanguage, ServerCommand, ServerPrograms, TimeLimits};
 use crate::cli::report::{Failure, timeout_advice};
@@ -33,15 +33,15 @@ const CLUSTER: &str = "cluster";
 /// Why a server did not pass.
 pub enum TestFailure {
     /// A wrong response, with the index of its level.
-    Case {
+    WrongResponse {
         level: usize,
         failed: Box<FailedCase>,
     },
     /// A failing run of a whole cluster.
-    Cluster(Arc<FailingRun>),
+    FailingClusterRun(Arc<FailingRun>),
     /// No level has failed, but something was not checked, such as a level that the server leaves to synod.
     Incomplete,
-    NotStarted,
+    ServerNotStarted,
     /// A failure that the lab cannot show, such as a server that exits in a cluster.
     Other,
 }
@@ -67,7 +67,7 @@ impl Grader<'_> {
 
     /// Spells the handler names in a text as the server's language does.
     fn spell_handlers(&self, text: &str) -> String {
-        ProgramLanguage::of(&self.arguments.command).spell_handlers(text)
+        ProgramLanguage::of(&self.arguments.command).with_handler_name_style(text)
     }
 
     /// Tests all levels up to the first that fails, and prints the results.
@@ -84,7 +84,8 @@ impl Grader<'_> {
 
     /// Tests one level after another, and returns the first failure.
     fn test_levels(&mut self, results: &mut Results) -> Result<Option<TestFailure>, Failure> {
-        let command = ServerCommand { announces_slow_start: Some(self.catalog), ..self.server_command() };
+        let command =
+            ServerCommand { slow_start_notice_catalog: Some(self.catalog), ..self.server_command() };
         let start = || start_server(command.clone());
         let mut subject = ServerUnderTest::new(&start);
         let mut unimplemented = Vec::new();
@@ -101,14 +102,14 @@ impl Grader<'_> {
                 && error.error_kind == Some(ErrorKind::Program(ProgramError::NotStarted))
             {
                 self.give_up(&self.catalog.format(&error), results);
-                return Ok(Some(TestFailure::NotStarted));
+                return Ok(Some(TestFailure::ServerNotStarted));
             }
 
             if let Some(error) = subject.program.first_error().filter(is_timeout) {
-                results.add_level(self.row(level, Outcome::Undecided));
+                results.add_level(self.level_row(level, Outcome::Undecided));
                 self.skip_remaining(results);
                 drop(subject);
-                self.explain_timeout(&error, result.wrong.as_ref(), results)?;
+                self.explain_timeout(&error, result.smallest_failure.as_ref(), results)?;
                 return Ok(Some(TestFailure::Incomplete));
             }
 
@@ -117,12 +118,12 @@ impl Grader<'_> {
                 unimplemented.push(results.level_count());
             }
 
-            if let Some(failed) = result.wrong {
+            if let Some(failed) = result.smallest_failure {
                 self.skip_remaining(results);
                 // Explaining starts the server again. On Windows, it cannot be compiled while it is still running.
                 drop(subject);
                 self.explain_step(&failed.request, &failed.step, results)?;
-                return Ok(Some(TestFailure::Case { level, failed: Box::new(failed) }));
+                return Ok(Some(TestFailure::WrongResponse { level, failed: Box::new(failed) }));
             }
         }
 
@@ -162,7 +163,7 @@ impl Grader<'_> {
     }
 
     /// The row of a level, without details. The level after those of the suite is the cluster.
-    pub fn row(&self, level: usize, outcome: Outcome) -> LevelRow {
+    pub fn level_row(&self, level: usize, outcome: Outcome) -> LevelRow {
         let (name, title) = match self.suite.levels.get(level) {
             Some(level) => {
                 let key = format!("try.{}.{}", self.suite.protocol, level.name);
@@ -177,19 +178,19 @@ impl Grader<'_> {
     fn result_row(&self, level: usize, result: &LevelResult) -> LevelRow {
         if result.is_unimplemented {
             let note = self.catalog.get("try.unwritten").into();
-            return LevelRow { note, ..self.row(level, Outcome::NotImplemented) };
+            return LevelRow { note, ..self.level_row(level, Outcome::NotImplemented) };
         }
 
-        let outcome = if result.wrong.is_none() { Outcome::Passed } else { Outcome::Failed };
-        let mut row = self.row(level, outcome);
-        row.json_fields = vec![("right", result.right.into()), ("cases", result.count.into())];
+        let outcome = if result.smallest_failure.is_none() { Outcome::Passed } else { Outcome::Failed };
+        let mut row = self.level_row(level, outcome);
+        row.json_fields = vec![("right", result.passed.into()), ("cases", result.case_count.into())];
 
         // A level ends at the first request without a valid response. Its other cases were not tried, so a count would
         // mislead.
-        let reason = result.wrong.as_ref().and_then(|failed| violation(&failed.step));
-        let has_ended_early = reason.is_some_and(is_failure);
+        let reason = result.smallest_failure.as_ref().and_then(|failed| broken_rule(&failed.step));
+        let has_ended_early = reason.is_some_and(lacks_valid_response);
         if !has_ended_early {
-            let counts = [("right", result.right.into()), ("count", result.count.into())];
+            let counts = [("right", result.passed.into()), ("count", result.case_count.into())];
             row.note = self.catalog.fill("try.count", &counts);
         }
         row
@@ -200,7 +201,7 @@ impl Grader<'_> {
         let remaining = results.level_count()..self.suite.levels.len() + 1;
         results.add_note(&self.catalog.fill("try.not-run", &[("count", remaining.len().into())]));
         for level in remaining {
-            results.add_level(self.row(level, Outcome::NotRun));
+            results.add_level(self.level_row(level, Outcome::NotRun));
         }
     }
 
@@ -214,7 +215,7 @@ impl Grader<'_> {
     ) -> Result<(), Failure> {
         let later_timeout = Some(ProgramError::TimedOut { is_at_start: false });
         let is_late = |case: &&FailedCase| {
-            violation(&case.step).is_some_and(|reason| reason.program_error == later_timeout)
+            broken_rule(&case.step).is_some_and(|reason| reason.program_error == later_timeout)
         };
 
         match case.filter(is_late) {
@@ -239,7 +240,13 @@ impl Grader<'_> {
         {
             reason.text_name = "written.ended-see-output";
         }
-        for text in explain::step(request, &step, &|name| self.spell_handlers(name), profile, self.catalog) {
+        for text in explain::describe_wrong_step(
+            request,
+            &step,
+            &|name| self.spell_handlers(name),
+            profile,
+            self.catalog,
+        ) {
             results.add_paragraph(&text);
         }
 

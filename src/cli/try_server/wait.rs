@@ -51,7 +51,7 @@ impl WatchedFiles {
     }
 
     /// Runs `work`, and cancels the server's requests as soon as a file is saved. Returns `None` in that case.
-    pub fn unless_saved<T>(&self, work: impl FnOnce() -> T) -> Option<T> {
+    pub fn run_until_file_changes<T>(&self, work: impl FnOnce() -> T) -> Option<T> {
         // Nothing is sent. The channel only tells the watching thread that the work has ended or panicked.
         let (sender, receiver) = channel::<()>();
         let result = std::thread::scope(|scope| {
@@ -62,7 +62,7 @@ impl WatchedFiles {
         });
 
         let was_saved = external_server::is_cancelled();
-        external_server::resume();
+        external_server::allow_starts();
         if was_saved { None } else { Some(result) }
     }
 
@@ -70,7 +70,7 @@ impl WatchedFiles {
     fn cancel_on_change(&self, channel: &Receiver<()>) {
         while channel.recv_timeout(POLL_INTERVAL) == Err(RecvTimeoutError::Timeout) {
             if self.have_changed() {
-                external_server::cancel();
+                external_server::cancel_all();
             }
         }
     }

@@ -9,9 +9,9 @@
 //! one that the proof of the unchanged protocol uses, so violating it need not do harm.
 
 use crate::cli::report::{Failure, stdout_columns};
-use crate::diagram::sequence::outline::{Outline, Span};
-use crate::diagram::sequence::{Mark, Row, RowReader, Sequence, result};
-use crate::experiments::what_if::story::{self, AnnotatedRun, AnnotatedStep};
+use crate::diagram::sequence::outline::{RowOutline, StepRange};
+use crate::diagram::sequence::{Row, RowEvent, RowReader, Sequence, result};
+use crate::experiments::what_if::annotated_run::{self, AnnotatedRun, AnnotatedStep};
 use crate::experiments::what_if::{self as engine, Action, FailingRun, is_proof_invariant};
 use crate::explain::step::{self, StepDescriber};
 use crate::i18n::MessageCatalog;
@@ -27,34 +27,38 @@ const RECOVERY_STEPS: u64 = 16;
 const STEPS_AFTER_CHANGE: u64 = 2;
 
 /// A failing run, ready to print.
-pub struct Table {
+pub struct PrintableRun {
     pub diagram: String,
     /// The number of steps of a failed recovery that the diagram leaves out.
     pub hidden_steps: u64,
     /// One line for each node.
-    pub final_state: Vec<String>,
+    pub final_node_lines: Vec<String>,
 }
 
-impl Table {
-    pub fn of(finding: &FailingRun, ascii: bool, catalog: &'static MessageCatalog) -> Result<Table, Failure> {
+impl PrintableRun {
+    pub fn of(
+        finding: &FailingRun,
+        ascii: bool,
+        catalog: &'static MessageCatalog,
+    ) -> Result<PrintableRun, Failure> {
         let story = AnnotatedRun::of(finding)?;
         let session = Session::of_failing_run(finding)?;
         let total = finding.events.len() as u64;
         let shown = steps_to_draw(finding, &story);
 
         let writer = Writer { finding, story: &story, history: session.history(), catalog };
-        let outline = Outline::of(&Timeline::of(session.history()), 1..=shown);
+        let outline = RowOutline::of(&Timeline::of(session.history()), 1..=shown);
         let mut reader = RowReader::new(session.history());
         let mut rows = Vec::new();
         for span in writer.spans(&outline) {
             rows.extend(writer.row(span, &mut reader));
         }
 
-        let names = story.nodes.iter().map(|node| node.id.to_string()).collect();
-        Ok(Table {
-            diagram: Sequence { names, rows }.wrapped_text(stdout_columns(), ascii, catalog),
+        let lane_names = story.final_nodes.iter().map(|node| node.id.to_string()).collect();
+        Ok(PrintableRun {
+            diagram: Sequence { lane_names, rows }.wrapped_text(stdout_columns(), ascii, catalog),
             hidden_steps: total - shown,
-            final_state: final_state(&story.nodes, catalog),
+            final_node_lines: final_state(&story.final_nodes, catalog),
         })
     }
 }
@@ -62,10 +66,12 @@ impl Table {
 /// How many steps of a run are drawn. A run that is stuck ends in a long, futile recovery, of which the start is enough.
 fn steps_to_draw(finding: &FailingRun, story: &AnnotatedRun) -> u64 {
     let total = finding.events.len() as u64;
-    let engine::Failure::Stuck { prefix: steps_before_recovery, .. } = finding.failure else { return total };
+    let engine::Failure::Stuck { events_before_recovery: steps_before_recovery, .. } = finding.failure else {
+        return total;
+    };
 
     let to_show_recovery = steps_before_recovery as u64 + RECOVERY_STEPS;
-    let to_show_change = story.first_change.map_or(0, |step| step + STEPS_AFTER_CHANGE);
+    let to_show_change = story.first_deviating_step.map_or(0, |step| step + STEPS_AFTER_CHANGE);
     to_show_recovery.max(to_show_change).min(total)
 }
 
@@ -80,7 +86,7 @@ struct Writer<'a> {
 impl Writer<'_> {
     /// What happens in a step. Steps count from 1.
     fn scene(&self, step: u64) -> &AnnotatedStep {
-        &self.story.scenes[step as usize - 1]
+        &self.story.steps[step as usize - 1]
     }
 
     fn is_drop(&self, step: u64) -> bool {
@@ -88,13 +94,13 @@ impl Writer<'_> {
     }
 
     /// The steps that each row covers. The outline already folds idle heartbeats into one span.
-    fn spans(&self, outline: &Outline) -> Vec<Span> {
-        let mut spans: Vec<Span> = Vec::new();
-        for span in outline.spans() {
+    fn spans(&self, outline: &RowOutline) -> Vec<StepRange> {
+        let mut spans: Vec<StepRange> = Vec::new();
+        for span in outline.step_ranges() {
             // The step in which the change first acts needs a row of its own, so its span is unfolded.
             let steps = span.first..=span.last;
-            if self.story.first_change.is_some_and(|step| steps.contains(&step)) {
-                spans.extend(steps.map(|step| Span { first: step, last: step }));
+            if self.story.first_deviating_step.is_some_and(|step| steps.contains(&step)) {
+                spans.extend(steps.map(|step| StepRange { first: step, last: step }));
                 continue;
             }
 
@@ -111,7 +117,7 @@ impl Writer<'_> {
     }
 
     /// The ordinary row for a span, with its result rewritten for this report.
-    fn row(&self, span: Span, reader: &mut RowReader<'_>) -> Option<Row> {
+    fn row(&self, span: StepRange, reader: &mut RowReader<'_>) -> Option<Row> {
         let mut row = Row::of(span, reader, self.catalog)?;
 
         if span.first == span.last {
@@ -120,7 +126,7 @@ impl Writer<'_> {
             row.result = self.with_marks(result, scene);
         } else if self.is_drop(span.first) {
             let count = span.last - span.first + 1;
-            row.mark = Mark::Cluster;
+            row.event = RowEvent::ClusterWide;
             row.label = self.catalog.fill("what-if.messages", &[("count", count.into())]);
             row.result = self.catalog.get("what-if.dropped").into();
         }
@@ -139,11 +145,11 @@ impl Writer<'_> {
         // The ordinary result reports any violated guarantee of the unchanged protocol, but a changed protocol need
         // not keep them all. `with_marks` adds those that matter.
         let moment = Timeline::of(self.history).moment_id(scene.step.number)?;
-        let mut description = StepDescriber::new(self.history).read(moment)?;
+        let mut description = StepDescriber::new(self.history).describe(moment)?;
         description.step.clear_violations();
         let plain_catalog = self.catalog.language.with_detail(false).catalog();
         let voters = self.finding.setup.config.acceptors().len() as u8;
-        Some(result::of(&description, voters, step::Form::Brief, plain_catalog))
+        Some(result::step_result_text(&description, voters, step::SentenceLength::Brief, plain_catalog))
     }
 
     /// What a server did in a step, and then how the unchanged node differs.
@@ -166,8 +172,8 @@ impl Writer<'_> {
 
     /// Adds a clause such as "the unchanged node would not grant the vote" to a text about the `mentioned` actions.
     fn with_contrast(&self, text: String, scene: &AnnotatedStep, mentioned: &[Action]) -> String {
-        let only_server = &scene.difference.added;
-        let only_unchanged = &scene.difference.omitted;
+        let only_server = &scene.difference.extra_actions;
+        let only_unchanged = &scene.difference.omitted_actions;
         let is_crash = matches!(scene.step.event, Event::Crash(_));
         // If the text names exactly the server's extra actions, the clause need not repeat them.
         let text_names_extras = only_server == mentioned;
@@ -220,11 +226,11 @@ impl Writer<'_> {
             }
         }
 
-        if self.story.first_change == Some(scene.step.number) {
+        if self.story.first_deviating_step == Some(scene.step.number) {
             text = catalog.fill("what-if.change", &[("text", text.into())]);
         }
 
-        let is_last = scene.step.number == self.story.scenes.len() as u64;
+        let is_last = scene.step.number == self.story.steps.len() as u64;
         if is_last && let Some(guarantee) = self.finding.failure.name() {
             let name = catalog.format(&guarantee);
             text = catalog.fill("what-if.violation", &[("name", name.into()), ("text", text.into())]);
@@ -238,7 +244,9 @@ fn actions_to_mention(scene: &AnnotatedStep, actions: &[Action]) -> Vec<Action> 
     let mut mentioned = actions.to_vec();
     if !matches!(scene.step.event, Event::Crash(_)) {
         let heaviest = actions.iter().map(|action| action.weight).max();
-        mentioned.retain(|action| Some(action.weight) == heaviest || scene.difference.added.contains(action));
+        mentioned.retain(|action| {
+            Some(action.weight) == heaviest || scene.difference.extra_actions.contains(action)
+        });
     }
     mentioned
 }
@@ -254,7 +262,7 @@ enum VerbForm {
 fn final_state(nodes: &[NodeFacts], catalog: &MessageCatalog) -> Vec<String> {
     let rows = nodes.iter().map(|node| {
         let role = format!("{} {}", node.id, catalog.get(node.status.role_key));
-        vec![role, catalog.format(&story::stored_state(node))]
+        vec![role, catalog.format(&annotated_run::describe_stored_state(node))]
     });
     text_layout::table(&rows.collect::<Vec<_>>(), Alignment::Left)
 }

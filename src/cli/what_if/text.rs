@@ -4,7 +4,7 @@
 //! label, followed by a diagram if a run has failed. A failure is printed as soon as it is final, and the rest once the
 //! search has ended.
 
-use super::table::Table;
+use super::table::PrintableRun;
 use crate::cli::args::WhatIfArguments;
 use crate::cli::judge::quoted;
 use crate::cli::report::{Failure, Output, stdout_columns};
@@ -39,8 +39,8 @@ impl Question {
     /// The failing run to show. If the user has changed the protocol, this ignores a failure that the unchanged
     /// protocol also has, because the change did not cause it.
     fn new_failure(self, report: &WhatIfReport) -> Option<&FailingRun> {
-        let failure = self.verdict(report).finding.as_deref()?;
-        let is_unrelated = report.has_change && failure.is_baseline;
+        let failure = self.verdict(report).failing_run.as_deref()?;
+        let is_unrelated = report.has_bug_or_server && failure.fails_without_change;
         if is_unrelated { None } else { Some(failure) }
     }
 
@@ -124,10 +124,11 @@ impl<'a> Printer<'a> {
         if let Some(failure) = question.new_failure(report) {
             self.print_labeled(label, &description);
             self.print_run(failure)?;
-        } else if verdict.finding.is_some() {
+        } else if verdict.failing_run.is_some() {
             // The unchanged protocol has this failure too, so it is only mentioned below the answer.
-            let answer =
-                self.catalog.fill(question.no_new_failure_key(report), &wording::count_arguments(verdict));
+            let answer = self
+                .catalog
+                .fill(question.no_new_failure_key(report), &wording::run_and_step_counts(verdict));
             self.print_labeled(label, &answer);
             self.print_indented(&description);
         } else {
@@ -155,7 +156,7 @@ impl<'a> Printer<'a> {
         }
 
         let has_shown_run = Question::VARIANTS.iter().any(|question| question.has_new_failure(report));
-        let has_saved_run = self.arguments.output.is_some() && report.finding().is_some();
+        let has_saved_run = self.arguments.output.is_some() && report.failing_run_to_show().is_some();
         if has_shown_run || has_saved_run {
             let lab_hint = self.lab_hint();
             self.out.line(format!("\n{lab_hint}"));
@@ -167,23 +168,25 @@ impl<'a> Printer<'a> {
     fn print_notes(&mut self, report: &WhatIfReport) {
         let catalog = self.catalog;
         if !Question::Safety.has_new_failure(report) {
-            for note in &report.notes {
+            for note in &report.helper_invariant_violations {
                 self.print_note(&catalog.format(&harmless_violation(note.guarantee, catalog)));
             }
         }
-        if report.is_all_delegated {
+        if report.has_server_delegated_all {
             self.print_note(catalog.get("what-if.all-delegated"));
         }
-        if let Some(note) = &report.restart_note {
+        if let Some(note) = &report.no_restart_handler_note {
             self.print_note(&catalog.format(note));
         }
 
         if !report.is_finished() {
-            self.print_note(&catalog.fill("what-if.stopped", &wording::count_arguments(&report.safety)));
+            self.print_note(&catalog.fill("what-if.stopped", &wording::run_and_step_counts(&report.safety)));
         }
 
-        let mut untried: Vec<String> = report.untried.iter().map(|kind| catalog.format(&kind.text)).collect();
-        untried.push(catalog.fill("what-if.untried-sizes", &[("sizes", Datum::texts(&report.sizes))]));
+        let mut untried: Vec<String> =
+            report.untried_event_kinds.iter().map(|kind| catalog.format(&kind.text)).collect();
+        untried
+            .push(catalog.fill("what-if.untried-sizes", &[("sizes", Datum::texts(&report.cluster_sizes))]));
         self.print_labeled("what-if.untried", &join(untried, &catalog.comma()));
     }
 
@@ -233,13 +236,13 @@ impl<'a> Printer<'a> {
     /// Prints the cluster of a failing run, its diagram and its final state.
     fn print_run(&mut self, finding: &FailingRun) -> Result<(), Failure> {
         let catalog = self.catalog;
-        let table = Table::of(finding, self.ascii, catalog)?;
+        let table = PrintableRun::of(finding, self.ascii, catalog)?;
         self.print_indented(
             &catalog.fill("what-if.cluster", &[("line", finding.setup.versioned_cluster_command().into())]),
         );
         self.out.line("");
 
-        self.out.put(&table.diagram);
+        self.out.write_escaped(&table.diagram);
         if table.hidden_steps > 0 {
             self.print_indented(
                 &catalog.fill("what-if.more-attempts", &[("count", table.hidden_steps.into())]),
@@ -247,7 +250,7 @@ impl<'a> Printer<'a> {
         }
         self.out.line("");
 
-        for (index, line) in table.final_state.iter().enumerate() {
+        for (index, line) in table.final_node_lines.iter().enumerate() {
             let line = if self.ascii { ascii_punctuation(line) } else { line.clone() };
             if index == 0 {
                 self.print_labeled("what-if.end", &line);

@@ -17,33 +17,33 @@ const MESSAGE_TYPES: [&str; 4] =
 
 /// The input of a step, as far as the received message does not say.
 #[derive(Debug)]
-pub(super) enum Cause {
+pub(super) enum StepInput {
     ElectionTimeout,
     Command(String),
     Restart,
     Other,
 }
 
-impl Cause {
-    pub fn of(stimulus: &Stimulus<Raft>) -> Cause {
+impl StepInput {
+    pub fn of(stimulus: &Stimulus<Raft>) -> StepInput {
         match stimulus {
-            Stimulus::Input(Input::Request(command, _)) => Cause::Command(command.to_string()),
-            Stimulus::Input(Input::Timeout(timer, _)) if **timer == ELECTION => Cause::ElectionTimeout,
-            Stimulus::Input(_) => Cause::Other,
-            Stimulus::Restart => Cause::Restart,
+            Stimulus::Input(Input::Request(command, _)) => StepInput::Command(command.to_string()),
+            Stimulus::Input(Input::Timeout(timer, _)) if **timer == ELECTION => StepInput::ElectionTimeout,
+            Stimulus::Input(_) => StepInput::Other,
+            Stimulus::Restart => StepInput::Restart,
         }
     }
 
-    /// Like [`Cause::of`], for the JSON request that describes the stimulus.
-    fn of_request(request: &Value) -> Cause {
+    /// Like [`StepInput::of`], for the JSON request that describes the stimulus.
+    fn of_request(request: &Value) -> StepInput {
         if let Some(command) = request["command"].as_str() {
-            Cause::Command(command.into())
+            StepInput::Command(command.into())
         } else if request["timer"] == ELECTION.name {
-            Cause::ElectionTimeout
+            StepInput::ElectionTimeout
         } else if request["kind"] == "restart" {
-            Cause::Restart
+            StepInput::Restart
         } else {
-            Cause::Other
+            StepInput::Other
         }
     }
 }
@@ -51,13 +51,13 @@ impl Cause {
 /// One step of an external server.
 #[derive(Debug)]
 pub(super) struct Response {
-    pub cause: Cause,
+    pub input: StepInput,
     pub state: RecordedState,
     /// The state that the server persisted, if it reports that separately.
-    pub disk: Option<RecordedState>,
+    pub persisted_state: Option<RecordedState>,
     pub sent: Vec<(NodeId, Message)>,
     /// Whether the received message is an AppendEntries reply with more information than Figure 2 gives it.
-    pub has_hints: bool,
+    pub has_backtracking_hints: bool,
     pub handles_restart: bool,
 }
 
@@ -75,7 +75,7 @@ impl Response {
             sent.push(read_message(&AnswerFields(message), &state.log)?);
         }
 
-        let disk = match response["disk"].as_object() {
+        let persisted_state = match response["disk"].as_object() {
             Some(persisted) => {
                 Some(read_state(&AnswerFields(&whole_disk(persisted, request, response)), me)?)
             }
@@ -83,11 +83,11 @@ impl Response {
         };
 
         Ok(Response {
-            cause: Cause::of_request(request),
+            input: StepInput::of_request(request),
             state,
-            disk,
+            persisted_state,
             sent,
-            has_hints: has_hints(&request["message"]),
+            has_backtracking_hints: has_hints(&request["message"]),
             handles_restart: handles_restart(response),
         })
     }

@@ -198,5 +198,5 @@ fn may_be_misspelling(unknown: &str, name: &'static str) -> bool {
 
 /// A name without case and separators.
 fn letters(name: &str) -> String {
-    spellings::letters(name).map(char::from).collect()
+    spellings::lowercase_alphanumerics(name).map(char::from).collect()
 }

@@ -6,7 +6,7 @@
 //! In the standard form, every field has its documented name and type, and there are no other fields. The structs below
 //! mirror that JSON.
 
-use super::response::{Cause, Response};
+use super::response::{Response, StepInput};
 use crate::conformance::{NO_ROUND, NO_SERIAL, NO_TRANSFER, RecordedState};
 use crate::model::{Entry, Log, NodeId, NodeSet, PerNode};
 use crate::protocol::external::MAX_NUMBER;
@@ -106,7 +106,7 @@ fn present<'de, D: serde::Deserializer<'de>, T: Deserialize<'de>>(field: D) -> R
 }
 
 /// Reads the response to a request whose message has no extra fields. Returns `None` unless it is in the standard form.
-pub(super) fn read(text: &str, before: &Raft, cause: Cause, nodes: NodeSet) -> Option<Response> {
+pub(super) fn read(text: &str, before: &Raft, input: StepInput, nodes: NodeSet) -> Option<Response> {
     let StandardResponse { state, mut sent, disk, handles_restart } = serde_json::from_str(text).ok()?;
 
     let state = read_state(&state, before, nodes)?;
@@ -118,7 +118,14 @@ pub(super) fn read(text: &str, before: &Raft, cause: Cause, nodes: NodeSet) -> O
     sent.sort_by_key(|message| message.to);
     let sent =
         sent.into_iter().map(|message| read_message(message, &state.log, nodes)).collect::<Option<_>>()?;
-    Some(Response { cause, state, disk, sent, has_hints: false, handles_restart })
+    Some(Response {
+        input,
+        state,
+        persisted_state: disk,
+        sent,
+        has_backtracking_hints: false,
+        handles_restart,
+    })
 }
 
 fn read_state(raw: &State<'_>, before: &Raft, nodes: NodeSet) -> Option<RecordedState> {

@@ -14,7 +14,7 @@ pub(crate) struct CheckedStep<'a> {
     /// The delivered message, with its sender.
     pub received: Option<(NodeId, &'a Message)>,
     /// The effects of the step, whose reasons name the rules that apply.
-    pub out: &'a Out,
+    pub effects: &'a Out,
     /// The step's node before the step.
     pub before: &'a Raft,
     /// The step's node after it has adopted the recorded state.
@@ -32,7 +32,7 @@ impl CheckedStep<'_> {
 
     /// Whether synod's own Raft has followed this rule in the step.
     pub(super) fn applies(&self, rule: &Rule) -> bool {
-        self.out.list.iter().any(|effect| match effect {
+        self.effects.list.iter().any(|effect| match effect {
             Effect::Because(reason) => std::ptr::eq(reason.rule, rule) && reason.bug.is_none(),
             _ => false,
         })

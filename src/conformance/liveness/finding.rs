@@ -11,9 +11,9 @@ pub(crate) struct Finding {
     pub key: &'static str,
     pub node: NodeId,
     /// The values for the message.
-    pub values: Vec<(&'static str, Datum)>,
+    pub message_values: Vec<(&'static str, Datum)>,
     /// The number of the step since which the node has been stuck. For other findings, this is `step`.
-    pub since: u64,
+    pub stuck_since_step: u64,
     /// The number of the step at which the finding is certain.
     pub step: u64,
     /// What a stuck node has failed to do.
@@ -32,17 +32,19 @@ impl Finding {
 
     /// Whether the finding says that this node is stuck, and the node has now made progress after all.
     pub(super) fn is_refuted_by(&self, node: &Raft) -> bool {
-        let Some(Stall { duty, term, index }) = self.stall else { return false };
+        let Some(Stall { duty, term, stuck_index }) = self.stall else { return false };
         if self.node != node.id {
             return false;
         }
 
         match duty {
             Duty::BackUp(follower) => {
-                node.term() == term && node.role == Role::Leader && node.next_index.get(follower) != index
+                node.term() == term
+                    && node.role == Role::Leader
+                    && node.next_index.get(follower) != stuck_index
             }
-            Duty::Commit => node.commit_index >= index,
-            Duty::FollowCommit => node.commit_index > index,
+            Duty::Commit => node.commit_index >= stuck_index,
+            Duty::FollowCommit => node.commit_index > stuck_index,
             Duty::BecomeLeader => node.role == Role::Leader,
         }
     }
@@ -73,7 +75,7 @@ impl Duty {
     }
 
     /// The catalog key of the message about a node that does not do it.
-    pub fn key(self) -> &'static str {
+    pub fn message_key(self) -> &'static str {
         match self {
             Duty::BackUp(_) => "judge.stuck-next",
             Duty::Commit => "judge.stuck-commit",
@@ -89,5 +91,5 @@ pub(super) struct Stall {
     pub duty: Duty,
     pub term: u64,
     /// The `next_index` or commit index that does not move, or the entry that a leader does not commit.
-    pub index: u64,
+    pub stuck_index: u64,
 }

@@ -38,7 +38,7 @@ impl ReadMonitor {
 /// The finding about a read that this step answers although its node has not committed up to `committed`.
 fn stale_read(read: &str, committed: u64, step: &CheckedStep<'_>) -> Finding {
     let server = step.after;
-    let values = vec![
+    let message_values = vec![
         ("node", server.id.into()),
         ("index", server.commit_index.into()),
         ("committed", committed.into()),
@@ -48,8 +48,8 @@ fn stale_read(read: &str, committed: u64, step: &CheckedStep<'_>) -> Finding {
         rule: &rules::READ_AFTER_ROUND,
         key: "judge.read",
         node: server.id,
-        values,
-        since: step.number,
+        message_values,
+        stuck_since_step: step.number,
         step: step.number,
         stall: None,
     }

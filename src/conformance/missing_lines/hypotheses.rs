@@ -9,7 +9,7 @@
 //! `state` is what this line reports, and `expected` is what synod's own Raft would make of the step.
 
 use super::{Hypothesis, MissingLines, term_before};
-use crate::conformance::compare::Case;
+use crate::conformance::compare::StepComparison;
 use crate::conformance::{
     Fields, LogExtent, NO_SERIAL, RecordedState, TraceStep, is_crash_or_restart, is_election_timeout,
 };
@@ -49,7 +49,7 @@ impl MissingLines<'_, '_> {
             // If the next line is complete, it leaves nothing to guess.
             should_guess &= !self.open_fields(next_step).is_empty();
         } else {
-            likely_states.push(self.case.state.clone());
+            likely_states.push(self.case.recorded_after.clone());
         }
 
         // 2. Guesses for the open fields. There are many, so they are only made if the caller gets this far.
@@ -143,7 +143,7 @@ impl MissingLines<'_, '_> {
 
         // A repeated RequestVote changes nothing if the vote was already granted.
         if let Some(Message::RequestVote(_)) = self.case.received
-            && let Some(requester) = self.case.out.sender
+            && let Some(requester) = self.case.expected_effects.sender
         {
             states.push(RecordedState { vote: Some(requester), ..follower });
         }
@@ -186,7 +186,7 @@ impl MissingLines<'_, '_> {
         }
 
         // With PreVote, a timeout does not change the term.
-        if !is_election_timeout(event) || self.case.out.world.config.option_is(&PREVOTE, "on") {
+        if !is_election_timeout(event) || self.case.expected_effects.world.config.option_is(&PREVOTE, "on") {
             return vec![state];
         }
 
@@ -206,7 +206,7 @@ impl MissingLines<'_, '_> {
 
     /// The line's state with every combination of plausible values for the `open` fields.
     fn guess_states(&self, open: Fields) -> Vec<RecordedState> {
-        let state = self.case.state;
+        let state = self.case.recorded_after;
         let logs = if open.contains(Fields::LOG) { self.guess_logs() } else { vec![state.log.clone()] };
         let commits = if open.contains(Fields::COMMIT) { self.guess_commits() } else { vec![state.commit] };
 
@@ -230,7 +230,7 @@ impl MissingLines<'_, '_> {
 
     /// The plausible combinations of term, vote and role. Only the `open` fields may differ from the line's state.
     fn guess_election_states(&self, open: Fields) -> Vec<ElectionState> {
-        let state = self.case.state;
+        let state = self.case.recorded_after;
         let terms = if open.contains(Fields::TERM) { self.guess_terms() } else { vec![state.term] };
 
         let mut votes = vec![state.vote];
@@ -261,8 +261,8 @@ impl MissingLines<'_, '_> {
 
     /// The plausible terms, none of which is higher than the next recorded one.
     fn guess_terms(&self) -> Vec<u64> {
-        let Case { state, before, step, received, recording, .. } = *self.case;
-        let mut terms = vec![state.term];
+        let StepComparison { recorded_after, before, step, received, recording, .. } = *self.case;
+        let mut terms = vec![recorded_after.term];
         terms.extend(self.message_term());
 
         // A node that does not react at all may be in a later term than the message.
@@ -292,8 +292,8 @@ impl MissingLines<'_, '_> {
 
     /// The plausible logs: those that occur around this step, and their prefixes up to the indexes that it mentions.
     fn guess_logs(&self) -> Vec<Log> {
-        let Case { state, expected, .. } = *self.case;
-        let mut logs = vec![state.log.clone(), expected.disk.log.clone()];
+        let StepComparison { recorded_after: state, expected_after, .. } = *self.case;
+        let mut logs = vec![state.log.clone(), expected_after.disk.log.clone()];
         logs.extend(self.longer_logs());
         logs.extend(self.next_line_with(Fields::LOG).map(|(_, next_state)| next_state.log));
         for peer in self.peers() {
@@ -327,25 +327,25 @@ impl MissingLines<'_, '_> {
     /// A line with `log_from` fixes the length of the log, and its last term if it adds an entry. Removes the logs that
     /// do not fit such a line.
     fn retain_fitting_suffix(&self, logs: &mut Vec<Log>) {
-        let Case { state, before, step, .. } = *self.case;
+        let StepComparison { recorded_after, before, step, .. } = *self.case;
         if step.log_extent == LogExtent::Whole {
             return;
         }
 
-        let last_index = state.log.last_index();
+        let last_index = recorded_after.log.last_index();
         logs.retain(|log| log.last_index() == last_index);
 
-        let common_prefix_len = state.log.common_prefix_len(&before.disk.log);
+        let common_prefix_len = recorded_after.log.common_prefix_len(&before.disk.log);
         let adds_entry = common_prefix_len < last_index;
         if adds_entry {
-            logs.retain(|log| log.last_term() == state.log.last_term());
+            logs.retain(|log| log.last_term() == recorded_after.log.last_term());
         }
     }
 
     /// The node's log with further entries that no log shows any more, from each recent term that had a leader.
     fn longer_logs(&self) -> Vec<Log> {
-        let Case { state, recording, .. } = *self.case;
-        let last_index = state.log.last_index();
+        let StepComparison { recorded_after, recording, .. } = *self.case;
+        let last_index = recorded_after.log.last_index();
 
         // Try the lengths that decide how a RequestVote is answered, and that of one more entry.
         let mut lengths = Vec::new();
@@ -359,11 +359,12 @@ impl MissingLines<'_, '_> {
         let lengths = distinct(lengths);
 
         let mut logs = Vec::new();
-        for term in (state.log.last_term()..=state.term).rev().take(MAX_TERMS) {
-            let may_have_leader =
-                term == state.term || recording.evidence.leader(term).is_some() || self.may_have_won(term);
+        for term in (recorded_after.log.last_term()..=recorded_after.term).rev().take(MAX_TERMS) {
+            let may_have_leader = term == recorded_after.term
+                || recording.evidence.leader(term).is_some()
+                || self.may_have_won(term);
             if may_have_leader {
-                logs.extend(lengths.iter().map(|length| padded(&state.log, *length, term)));
+                logs.extend(lengths.iter().map(|length| padded(&recorded_after.log, *length, term)));
             }
         }
         logs
@@ -371,8 +372,8 @@ impl MissingLines<'_, '_> {
 
     /// The plausible commit indexes: those that the line and its messages mention.
     fn guess_commits(&self) -> Vec<u64> {
-        let Case { state, step, .. } = *self.case;
-        let mut commits = vec![state.commit, step.snapshot];
+        let StepComparison { recorded_after, step, .. } = *self.case;
+        let mut commits = vec![recorded_after.commit, step.snapshot];
         commits.extend(step.last_applied());
 
         for message in self.messages() {

@@ -12,7 +12,7 @@
 //! length of the prefix that two logs share.
 
 use super::{MAX_STEPS, MissingLines};
-use crate::conformance::compare::Case;
+use crate::conformance::compare::StepComparison;
 use crate::conformance::evidence::Vote;
 use crate::conformance::{RecordedState, TraceStep};
 use crate::model::safety::epoch_node_key as term_and_node;
@@ -46,7 +46,7 @@ impl MissingLines<'_, '_> {
 
     /// Whether the trace does not show what a peer did in this term.
     fn is_unknown(&self, peer: NodeId, term: u64) -> bool {
-        let Case { recording, step, .. } = *self.case;
+        let StepComparison { recording, step, .. } = *self.case;
         let has_no_lines = !recording.seen_nodes.contains(peer);
         let has_no_lines_yet = recording.starts_mid_run && !step.seen_nodes.contains(peer);
         // With several files, the clocks may differ, so the peer's lines of this term may come later.
@@ -82,7 +82,7 @@ impl MissingLines<'_, '_> {
 
         // If the step receives the candidate's request, that request shows its log.
         if let Some(Message::RequestVote(request)) = self.case.received
-            && self.case.out.sender == Some(candidate)
+            && self.case.expected_effects.sender == Some(candidate)
             && request.term == assumed.term
         {
             return !is_log_known || !before.has_newer_log_than(request);
@@ -105,8 +105,8 @@ impl MissingLines<'_, '_> {
 
     /// Whether a peer may have stood for election in this term.
     fn may_have_campaigned(&self, peer: NodeId, term: u64) -> bool {
-        let Case { received, out, .. } = *self.case;
-        if out.sender == Some(peer) && received.is_some_and(|message| message.term() == term) {
+        let StepComparison { received, expected_effects, .. } = *self.case;
+        if expected_effects.sender == Some(peer) && received.is_some_and(|message| message.term() == term) {
             return true;
         }
 
@@ -123,28 +123,28 @@ impl MissingLines<'_, '_> {
 
     /// Whether the votes of a majority could have reached the node, in a term without another leader.
     pub(super) fn may_be_elected(&self, term: u64) -> bool {
-        let Case { before, out, .. } = *self.case;
+        let StepComparison { before, expected_effects, .. } = *self.case;
         let leaders = self.history().leaders.get(term);
         if leaders.is_some_and(|leaders| leaders.iter().any(|leader| leader != before.id)) {
             return false;
         }
 
         let peer_votes = self.peers().filter(|voter| self.may_have_vote_of(*voter, term)).count();
-        1 + peer_votes >= before.quorum(&out.world)
+        1 + peer_votes >= before.quorum(&expected_effects.world)
     }
 
     /// Whether the node may have received the vote of a peer in this term.
     fn may_have_vote_of(&self, voter: NodeId, term: u64) -> bool {
-        let Case { before, received, out, recording, number, .. } = *self.case;
+        let StepComparison { before, received, expected_effects, recording, step_number, .. } = *self.case;
         let had_vote = before.term() == term && before.votes_granted.contains(voter);
-        let receives_vote = out.sender == Some(voter)
+        let receives_vote = expected_effects.sender == Some(voter)
             && matches!(received, Some(Message::VoteReply { term: reply_term, vote_granted: true }) if *reply_term == term);
         if had_vote || receives_vote {
             return true;
         }
 
         let vote = Vote { term, voter, candidate: before.id };
-        if !recording.evidence.may_have_arrived(vote, number) {
+        if !recording.evidence.may_have_arrived(vote, step_number) {
             return false;
         }
 
@@ -215,7 +215,7 @@ impl MissingLines<'_, '_> {
     /// Some implementations delete conflicting entries first and append the new ones later. That needs a leader with
     /// another entry at the index, and the index must not lie beyond the entries of the current message.
     fn may_have_deleted(&self, index: u64, term: u64) -> bool {
-        let Case { before, received, .. } = *self.case;
+        let StepComparison { before, received, .. } = *self.case;
         if matches!(received, Some(Message::AppendEntries(append)) if append.entries.last_index() < index) {
             return false;
         }
@@ -262,7 +262,7 @@ impl MissingLines<'_, '_> {
 
     /// The commit index falls only in a restart, and rises only to an entry that is committed.
     fn may_have_commit_index(&self, assumed: &RecordedState) -> bool {
-        let Case { before, out, .. } = *self.case;
+        let StepComparison { before, expected_effects, .. } = *self.case;
         let RecordedState { commit, term, role, ref log, .. } = *assumed;
         if commit < before.commit_index {
             return self.may_have_restarted(assumed);
@@ -284,7 +284,7 @@ impl MissingLines<'_, '_> {
         let holds_entry = |state: &RecordedState| state.log.common_prefix_len(log) >= commit;
         if role == Role::Leader {
             let holders = self.peers().filter(|peer| self.may_have_had(*peer, term, holds_entry)).count();
-            if 1 + holders >= before.quorum(&out.world) {
+            if 1 + holders >= before.quorum(&expected_effects.world) {
                 return true;
             }
         }
@@ -294,7 +294,7 @@ impl MissingLines<'_, '_> {
 
     /// Whether a missing restart may have reset the commit index.
     fn may_have_restarted(&self, assumed: &RecordedState) -> bool {
-        let Case { before, received, recording, step, .. } = *self.case;
+        let StepComparison { before, received, recording, step, .. } = *self.case;
         // If crashes are recorded too, two lines would have to be missing.
         if recording.has_crashes || assumed.role == Role::Leader {
             return false;
@@ -345,7 +345,7 @@ impl MissingLines<'_, '_> {
     ///
     /// A faulty node could reach a correct index by luck, so being reachable is not enough if nothing else has changed.
     pub(super) fn has_supporting_message(&self, assumed: &RecordedState) -> bool {
-        let Case { before, recording, .. } = *self.case;
+        let StepComparison { before, recording, .. } = *self.case;
         let has_other_changes =
             assumed.log != before.disk.log || assumed.term != before.term() || assumed.role != before.role;
         if has_other_changes {
@@ -368,7 +368,7 @@ impl MissingLines<'_, '_> {
 
     /// The steps before this one, and those from this one on, each limited to [`MAX_STEPS`].
     fn nearby_steps(&self) -> (&[TraceStep], &[TraceStep]) {
-        let (earlier, later) = self.case.recording.steps.split_at(self.case.number - 1);
+        let (earlier, later) = self.case.recording.steps.split_at(self.case.step_number - 1);
         (&earlier[earlier.len().saturating_sub(MAX_STEPS)..], &later[..later.len().min(MAX_STEPS)])
     }
 
@@ -396,11 +396,11 @@ impl MissingLines<'_, '_> {
 
     /// A peer whose match index is higher in the assumed state than before.
     fn peer_with_higher_match_index(&self, assumed: &RecordedState) -> Option<NodeId> {
-        let Case { before, out, .. } = *self.case;
+        let StepComparison { before, expected_effects, .. } = *self.case;
         let match_index = assumed.match_index()?;
         let risen = self.peers().filter(|peer| match_index.get(*peer) > before.match_index.get(*peer));
         // The step's own message may be what raises the index of its sender, so any other peer comes first.
-        risen.min_by_key(|peer| out.sender == Some(*peer))
+        risen.min_by_key(|peer| expected_effects.sender == Some(*peer))
     }
 
     /// Whether a message would raise the match index of the `acknowledging_peer`, or without one the commit index.

@@ -14,7 +14,7 @@ impl TraceReader {
     /// Notes a recorded crash of a running node.
     pub(super) fn note_crash(&mut self, id: NodeId) {
         let node = &mut self.nodes[id.index()];
-        node.crash = Some(Crash { state: node.state.clone(), inferred_restart: None });
+        node.crash = Some(Crash { state: node.state.clone(), inferred_restart_step: None });
         node.is_down = true;
     }
 
@@ -27,7 +27,7 @@ impl TraceReader {
             return;
         }
 
-        if let Some(Crash { state, inferred_restart: Some(restart_index) }) = crash {
+        if let Some(Crash { state, inferred_restart_step: Some(restart_index) }) = crash {
             self.undo_inferred_restart(id, state, restart_index);
         } else {
             self.push_step(location.without_line(), Event::Crash(id));
@@ -41,7 +41,7 @@ impl TraceReader {
         let node = &mut self.nodes[id.index()];
         node.is_down = true;
         node.state.role = Role::Follower;
-        node.state.commit = node.snapshot;
+        node.state.commit = node.snapshot_index;
     }
 
     /// Adds a restart that is not recorded.
@@ -49,7 +49,7 @@ impl TraceReader {
         let node = &mut self.nodes[id.index()];
         node.is_down = false;
         if let Some(crash) = &mut node.crash {
-            crash.inferred_restart = Some(self.recording.steps.len());
+            crash.inferred_restart_step = Some(self.recording.steps.len());
         }
 
         self.push_step(location.without_line(), Event::Restart(id));
@@ -59,7 +59,7 @@ impl TraceReader {
     fn undo_inferred_restart(&mut self, id: NodeId, state_at_crash: RecordedState, restart_index: usize) {
         self.nodes[id.index()].state = state_at_crash;
 
-        let name = &self.recording.names[id.index()];
+        let name = &self.recording.node_names[id.index()];
         let later_steps = &mut self.recording.steps[restart_index..];
         for step in later_steps.iter_mut().filter(|step| step.node == Some(id)) {
             step.event = Event::SpontaneousStep(id);

@@ -20,7 +20,8 @@ pub(super) const REQUIRED: [u32; MESSAGE_TYPES] = {
     let mut bits = [0; MESSAGE_TYPES];
     let mut part = 0;
     while part < MESSAGE_TYPES {
-        bits[part] = bits_of(TraceMessage::NAMES, PARTS[part].required) & !bit(TraceMessage::NAMES, "term");
+        bits[part] =
+            bits_of(TraceMessage::NAMES, PARTS[part].required_fields) & !bit(TraceMessage::NAMES, "term");
         part += 1;
     }
     bits
@@ -28,7 +29,7 @@ pub(super) const REQUIRED: [u32; MESSAGE_TYPES] = {
 
 /// A message with fields whose values are unknown.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct FieldGap {
+pub(crate) struct UnknownFields {
     pub location: Location,
     /// The index of the message's type in [`PARTS`].
     part: u8,
@@ -38,17 +39,17 @@ pub(crate) struct FieldGap {
     invalid: u32,
 }
 
-impl FieldGap {
-    pub(super) fn new(location: Location, part: usize, unknown: u32, invalid: u32) -> FieldGap {
-        FieldGap { location, part: part as u8, unknown, invalid: invalid & unknown }
+impl UnknownFields {
+    pub(super) fn new(location: Location, part: usize, unknown: u32, invalid: u32) -> UnknownFields {
+        UnknownFields { location, part: part as u8, unknown, invalid: invalid & unknown }
     }
 
     /// The gap that remains at the end of the trace. `seen` has, for each of the [`PARTS`], the fields that have
     /// occurred in it. Where such a field is omitted, it is zero.
-    pub(super) fn remaining(self, seen: &[u32]) -> Option<FieldGap> {
+    pub(super) fn remaining(self, seen: &[u32]) -> Option<UnknownFields> {
         let never_seen = self.unknown & !seen[usize::from(self.part)];
         let unknown = never_seen | self.invalid;
-        if unknown == 0 { None } else { Some(FieldGap { unknown, ..self }) }
+        if unknown == 0 { None } else { Some(UnknownFields { unknown, ..self }) }
     }
 
     /// Whether a field is omitted, and not only invalid.
@@ -70,26 +71,26 @@ impl FieldGap {
 
 /// The gaps of a whole trace.
 #[derive(Debug, Default)]
-pub(crate) struct FieldGaps {
+pub(crate) struct AllUnknownFields {
     /// All gaps, sorted by their locations.
-    by_location: Vec<FieldGap>,
+    by_location: Vec<UnknownFields>,
     /// The first gap that was read in a reply.
-    first_in_reply: Option<FieldGap>,
+    first_in_reply: Option<UnknownFields>,
 }
 
-impl FromIterator<FieldGap> for FieldGaps {
-    fn from_iter<I: IntoIterator<Item = FieldGap>>(gaps: I) -> FieldGaps {
-        let mut gaps: Vec<FieldGap> = gaps.into_iter().collect();
+impl FromIterator<UnknownFields> for AllUnknownFields {
+    fn from_iter<I: IntoIterator<Item = UnknownFields>>(gaps: I) -> AllUnknownFields {
+        let mut gaps: Vec<UnknownFields> = gaps.into_iter().collect();
         let first_in_reply = gaps.iter().copied().find(|gap| gap.message_type().ends_with("_response"));
         gaps.sort_by_key(|gap| gap.location);
-        FieldGaps { by_location: gaps, first_in_reply }
+        AllUnknownFields { by_location: gaps, first_in_reply }
     }
 }
 
 impl Recording {
     /// A message with an unknown field on which the verdict on this step may rest: one of its own messages, or an
     /// earlier reply, since a node counts replies over several steps.
-    pub(crate) fn gap_behind(&self, step: u64) -> Option<FieldGap> {
+    pub(crate) fn unknown_fields_affecting(&self, step: u64) -> Option<UnknownFields> {
         let step_index = (step as usize).checked_sub(1)?;
         let location = self.steps.get(step_index)?.location;
         if let Ok(index) = self.gaps.by_location.binary_search_by_key(&location, |gap| gap.location) {
@@ -98,7 +99,8 @@ impl Recording {
 
         // A line of another file may be earlier, whatever its number is.
         let reply = self.gaps.first_in_reply?;
-        let may_be_earlier = reply.location.file != location.file || reply.location.line < location.line;
+        let may_be_earlier =
+            reply.location.file_index != location.file_index || reply.location.line < location.line;
         if may_be_earlier { Some(reply) } else { None }
     }
 }

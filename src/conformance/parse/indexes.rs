@@ -1,7 +1,7 @@
 //! Keeps the memory for logs proportional to the size of a trace, however large its indexes are.
 //!
 //! A log holds every entry from index 1 on, with placeholders for those that the trace never shows, such as the entries
-//! of an old snapshot. If a trace needs too many [`Placeholders`], an [`IndexSurvey`] finds the indexes that it
+//! of an old snapshot. If a trace needs too many [`PlaceholderBudget`], an [`IndexSurvey`] finds the indexes that it
 //! mentions, and the trace is read again with an [`IndexMap`] that leaves out the long ranges between them. Raft only
 //! compares indexes and steps to their neighbors, so this does not change a verdict.
 //!
@@ -24,18 +24,18 @@ const MIN_OMITTED: u64 = 16;
 
 /// The budget for entries that the trace does not show.
 #[derive(Debug, Default)]
-pub(crate) struct Placeholders {
+pub(crate) struct PlaceholderBudget {
     used: u64,
     /// What the trace may use beyond the base allowance, because of its size.
-    pub allowance: u64,
+    pub extra_allowance: u64,
     pub is_exhausted: bool,
 }
 
-impl Placeholders {
+impl PlaceholderBudget {
     /// Extends a log up to `last` with entries of this term.
-    pub fn extend(&mut self, log: &mut Log, last: u64, term: u64) -> Result<(), Diagnostic> {
+    pub fn pad_log(&mut self, log: &mut Log, last: u64, term: u64) -> Result<(), Diagnostic> {
         let count = last.saturating_sub(log.last_index());
-        if self.used + count > BASE_ALLOWANCE + self.allowance {
+        if self.used + count > BASE_ALLOWANCE + self.extra_allowance {
             self.is_exhausted = true;
             return Err(Diagnostic::from_key("error.record-far"));
         }
@@ -69,7 +69,7 @@ pub(crate) struct IndexMap {
 
 impl IndexMap {
     /// Converts an index, unless it is missing or invalid.
-    pub fn get(&self, number: Number) -> Option<u64> {
+    pub fn convert(&self, number: Number) -> Option<u64> {
         let index = number.get()?;
 
         let ranges_begun = self.ranges.partition_point(|range| range.first as i64 <= index);
@@ -81,7 +81,7 @@ impl IndexMap {
     }
 
     /// If indexes are left out, a message that shows the first mentioned index after them with its new number.
-    pub fn describe(&self, key: &'static str) -> Option<Diagnostic> {
+    pub fn describe_renumbering(&self, key: &'static str) -> Option<Diagnostic> {
         let range = self.ranges.first()?;
         let shown = range.renumbered + MARGIN + self.shift as u64;
         Some(Diagnostic::from_key(key).with("index", range.first + MARGIN).with("shown", shown))

@@ -1,6 +1,6 @@
 //! Chooses the header that gives each node's initial state, if a trace has several files.
 
-use super::reader::{InitialFiles, TraceReader};
+use super::reader::{InitialStateFiles, TraceReader};
 use crate::model::NodeId;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,14 +9,14 @@ impl TraceReader {
     ///
     /// A node's state comes from the file with its first line, or else from the first file that continues no other.
     /// The header of a continuation describes a later moment. A harness's lines do not count.
-    pub(crate) fn better_initial_files(&self) -> Option<InitialFiles> {
+    pub(crate) fn corrected_initial_state_files(&self) -> Option<InitialStateFiles> {
         if self.recording.files.len() == 1 {
             return None;
         }
         let visits = self.file_visits();
         let continuations: BTreeSet<u16> = visits.values().flat_map(|files| continuations(files)).collect();
 
-        let mut chosen = InitialFiles::new();
+        let mut chosen = InitialStateFiles::new();
         for (node, offers) in &self.initial_offers {
             let first_file = visits.get(node).and_then(|files| files.first().copied());
             let own_offer = first_file.filter(|file| offers.contains(file));

@@ -95,7 +95,7 @@ impl TraceReader {
         let success = raw.success.is_set() || reply_type == "install_snapshot_response";
         let match_index = if !success {
             0
-        } else if let Some(recorded) = self.indexes.get(raw.match_index) {
+        } else if let Some(recorded) = self.indexes.convert(raw.match_index) {
             recorded
         } else {
             // The paper's reply has no index, so it is inferred from the logs of the two nodes.
@@ -117,7 +117,7 @@ impl TraceReader {
 
         // No node has the entry, so the sender's log is extended with placeholders.
         let mut log = self.log_of(route.from).up_to(index.saturating_sub(1));
-        self.placeholders.extend(&mut log, index, term)?;
+        self.placeholders.pad_log(&mut log, index, term)?;
         Ok(log)
     }
 }

@@ -4,7 +4,7 @@
 
 use super::line::Row;
 use super::parts::{MESSAGE_TYPES, PARTS};
-use super::spellings::{self, is_same_name, letters};
+use super::spellings::{self, is_same_name, lowercase_alphanumerics};
 use crate::model::{Diagnostic, Timer};
 use crate::protocol::raft::{PROFILE, Role};
 
@@ -45,7 +45,9 @@ fn is_spelling_of(standard: &str, name: &str) -> bool {
         Some(call) => (call, &["response", "reply", "result", "results"]),
         None => (standard, &["", "args", "request"]),
     };
-    suffixes.iter().any(|suffix| letters(call).chain(suffix.bytes()).eq(letters(name)))
+    suffixes
+        .iter()
+        .any(|suffix| lowercase_alphanumerics(call).chain(suffix.bytes()).eq(lowercase_alphanumerics(name)))
 }
 
 /// Whether a message type belongs to an extension of Figure 2.

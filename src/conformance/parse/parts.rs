@@ -9,35 +9,35 @@ use super::line::{Row, TraceEntry, TraceMessage, TraceState};
 
 /// A kind of object in a trace.
 #[derive(Clone, Copy)]
-pub(super) struct Part {
+pub(super) struct TraceObjectKind {
     /// The name in remarks. For a message, this is also its type.
     pub name: &'static str,
     /// All fields that the parser knows, in the order of their bits.
-    pub fields: &'static [&'static str],
+    pub known_fields: &'static [&'static str],
     /// The fields that the checks need. If one never occurs, an unknown name may be a misspelling of it.
-    pub required: &'static [&'static str],
+    pub required_fields: &'static [&'static str],
 }
 
 /// A type of message, with its required fields.
-const fn message(name: &'static str, required: &'static [&'static str]) -> Part {
-    Part { name, fields: TraceMessage::NAMES, required }
+const fn message(name: &'static str, required_fields: &'static [&'static str]) -> TraceObjectKind {
+    TraceObjectKind { name, known_fields: TraceMessage::NAMES, required_fields }
 }
 
 /// All kinds of objects. The constants below name their indexes.
-pub(super) const PARTS: [Part; 9] = [
+pub(super) const PARTS: [TraceObjectKind; 9] = [
     message("request_vote", &["term", "last_log_index", "last_log_term"]),
     message("request_vote_response", &["term", "vote_granted"]),
     message("append_entries", &["term", "prev_log_index", "prev_log_term", "entries", "leader_commit"]),
     message("append_entries_response", &["term", "success"]),
     message("install_snapshot", &["term", "last_included_index", "last_included_term"]),
     message("install_snapshot_response", &["term"]),
-    Part { name: "step", fields: Row::NAMES, required: &["states"] },
-    Part {
+    TraceObjectKind { name: "step", known_fields: Row::NAMES, required_fields: &["states"] },
+    TraceObjectKind {
         name: "state",
-        fields: TraceState::NAMES,
-        required: &["role", "current_term", "voted_for", "log", "commit_index"],
+        known_fields: TraceState::NAMES,
+        required_fields: &["role", "current_term", "voted_for", "log", "commit_index"],
     },
-    Part { name: "entry", fields: TraceEntry::NAMES, required: &["term", "command"] },
+    TraceObjectKind { name: "entry", known_fields: TraceEntry::NAMES, required_fields: &["term", "command"] },
 ];
 
 /// The number of message types, which come first in [`PARTS`].

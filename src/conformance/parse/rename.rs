@@ -89,7 +89,7 @@ impl Renames {
     }
 
     /// The pairs as a header lists them, if there are any.
-    pub(crate) fn header_field(&self) -> Option<String> {
+    pub(crate) fn as_header_field(&self) -> Option<String> {
         if self.list.is_empty() {
             return None;
         }

@@ -87,17 +87,17 @@ impl Call {
 
 /// Whether two names are equal, ignoring case and separators.
 pub(crate) fn is_same_name(left: &str, right: &str) -> bool {
-    left == right || letters(left).eq(letters(right))
+    left == right || lowercase_alphanumerics(left).eq(lowercase_alphanumerics(right))
 }
 
 /// The letters and digits of a name, in lowercase.
-pub(crate) fn letters(name: &str) -> impl Iterator<Item = u8> {
+pub(crate) fn lowercase_alphanumerics(name: &str) -> impl Iterator<Item = u8> {
     name.bytes().filter(u8::is_ascii_alphanumeric).map(|letter| letter.to_ascii_lowercase())
 }
 
 /// A name without case, separators and variants of words: `previousLogIdx` becomes `prevlogindex`.
 fn stem(name: &str) -> String {
-    let mut stem: String = letters(name).map(char::from).collect();
+    let mut stem: String = lowercase_alphanumerics(name).map(char::from).collect();
     for (variant, standard) in WORDS {
         if stem.contains(variant) {
             stem = stem.replace(variant, standard);

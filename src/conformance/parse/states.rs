@@ -9,7 +9,7 @@ use super::entries::LogReader;
 use super::field_bits::bit;
 use super::line::TraceState;
 use super::names;
-use super::reader::{LogPosition, ReportedState, TraceReader};
+use super::reader::{LogStart, ReportedState, TraceReader};
 use super::values::{NodeNumbers, Number};
 use crate::conformance::{Fields, LogExtent, RecordedState};
 use crate::model::{Diagnostic, Log, NodeId, PerNode};
@@ -49,12 +49,12 @@ impl TraceReader {
         let is_change = match self.audit.listed_members.get(&node) {
             Some(earlier) => *earlier != listed,
             None => {
-                let all = words(&self.recording.names.join(" "));
-                let with_itself = &listed | &words(&self.recording.names[node.index()]);
+                let all = words(&self.recording.node_names.join(" "));
+                let with_itself = &listed | &words(&self.recording.node_names[node.index()]);
                 !listed.is_disjoint(&all) && with_itself != all
             }
         };
-        self.audit.has_new_members |= is_change;
+        self.audit.has_member_change |= is_change;
         self.audit.listed_members.insert(node, listed);
     }
 
@@ -62,7 +62,7 @@ impl TraceReader {
     /// the trace counts from 0.
     pub(super) fn read_last_index(&mut self, number: Number) -> Option<u64> {
         self.counts_from_zero |= number == Number::Valid(-1);
-        self.indexes.get(number)
+        self.indexes.convert(number)
     }
 
     /// Reads the state of a node after a step. Omitted fields keep their previous values.
@@ -81,11 +81,11 @@ impl TraceReader {
 
         // The log.
         let position = self.log_position(node, raw, commit, received_snapshot);
-        let mut omitted = Fields::omitted(raw.seen);
+        let mut omitted_fields = Fields::omitted(raw.seen);
         if self.snapshot_replaces_log(node, raw, position) {
-            omitted.remove(Fields::LOG);
+            omitted_fields.remove(Fields::LOG);
         }
-        let (log, log_extent) = if omitted.contains(Fields::LOG) {
+        let (log, log_extent) = if omitted_fields.contains(Fields::LOG) {
             (self.log_of(node).clone(), LogExtent::Whole)
         } else {
             self.read_log(node, raw, position)?
@@ -108,11 +108,11 @@ impl TraceReader {
         let state = RecordedState { role, term, vote, log, commit, votes, ..RecordedState::default() };
         Ok(ReportedState {
             state: state.with_peer_indexes(next_index, match_index),
-            omitted,
-            nulls: raw.without_value() - omitted,
+            omitted_fields,
+            null_fields: raw.without_value() - omitted_fields,
             log_extent,
-            applied: self.read_last_index(raw.last_applied),
-            snapshot: position.snapshot,
+            last_applied: self.read_last_index(raw.last_applied),
+            snapshot_index: position.snapshot_index,
         })
     }
 
@@ -123,8 +123,8 @@ impl TraceReader {
         raw: &TraceState<'_>,
         commit: Option<u64>,
         received_snapshot: Option<u64>,
-    ) -> LogPosition {
-        let old_snapshot = self.nodes[node.index()].snapshot;
+    ) -> LogStart {
+        let old_snapshot = self.nodes[node.index()].snapshot_index;
         let mut snapshot = old_snapshot;
         let mut snapshot_term = None;
 
@@ -133,7 +133,7 @@ impl TraceReader {
                 Some(entry) => (entry.index, entry.term),
                 None => (raw.last_included_index, raw.last_included_term),
             };
-            snapshot = self.indexes.get(index).unwrap_or(0);
+            snapshot = self.indexes.convert(index).unwrap_or(0);
             if snapshot > 0 && term.get().is_some() {
                 snapshot_term = Some(term.or_zero());
             }
@@ -149,8 +149,8 @@ impl TraceReader {
             snapshot_term = self.committed_term(snapshot);
         }
 
-        let from = if raw.has(LOG_FROM) { self.indexes.get(raw.log_from) } else { None };
-        LogPosition { from, snapshot, snapshot_term }
+        let first_index = if raw.has(LOG_FROM) { self.indexes.convert(raw.log_from) } else { None };
+        LogStart { first_index, snapshot_index: snapshot, snapshot_term }
     }
 
     /// The term of the entry that some node has committed at an index.
@@ -161,11 +161,11 @@ impl TraceReader {
 
     /// Whether a new snapshot ends with an entry that the node's log lacks. The log has then changed even if the line
     /// omits it, because the list of entries after the snapshot may be empty both before and after.
-    fn snapshot_replaces_log(&self, id: NodeId, raw: &TraceState<'_>, position: LogPosition) -> bool {
+    fn snapshot_replaces_log(&self, id: NodeId, raw: &TraceState<'_>, position: LogStart) -> bool {
         let node = &self.nodes[id.index()];
-        let is_new = raw.has(ANY_SNAPSHOT) && position.snapshot > node.snapshot;
+        let is_new = raw.has(ANY_SNAPSHOT) && position.snapshot_index > node.snapshot_index;
         let Some(snapshot_term) = position.snapshot_term else { return false };
-        is_new && node.state.log.term_at(position.snapshot) != Some(snapshot_term)
+        is_new && node.state.log.term_at(position.snapshot_index) != Some(snapshot_term)
     }
 
     /// Reads a node's log, and says how much of it the line contains.
@@ -173,10 +173,10 @@ impl TraceReader {
         &mut self,
         id: NodeId,
         raw: &TraceState<'_>,
-        position: LogPosition,
+        position: LogStart,
     ) -> Result<(Log, LogExtent), Diagnostic> {
         // The cache is taken out, because the reader borrows all nodes.
-        let mut cache = std::mem::take(&mut self.nodes[id.index()].log_text);
+        let mut cache = std::mem::take(&mut self.nodes[id.index()].log_cache);
         let node = &self.nodes[id.index()];
         let mut reader = LogReader {
             nodes: &self.nodes,
@@ -191,7 +191,7 @@ impl TraceReader {
 
         let mut extent = reader.extent;
         // The entries before a node's first line are no evidence of a missing line.
-        if extent == LogExtent::Detached && !node.is_known {
+        if extent == LogExtent::SuffixAfterGap && !node.has_recorded_state {
             extent = LogExtent::Suffix;
         }
         // The line vouches for the entries before its suffix, so the whole log is known.
@@ -199,7 +199,7 @@ impl TraceReader {
             extent = LogExtent::Whole;
         }
 
-        self.nodes[id.index()].log_text = cache;
+        self.nodes[id.index()].log_cache = cache;
         Ok((log?, extent))
     }
 
@@ -240,7 +240,7 @@ impl TraceReader {
         let mut indexes = Box::<PerNode>::default();
         let mut set_index = |peer: NodeId, number: Number| {
             if peer != leader
-                && let Some(index) = self.indexes.get(number)
+                && let Some(index) = self.indexes.convert(number)
             {
                 indexes.set(peer, index);
             }

@@ -38,7 +38,7 @@ impl Timestamp {
 /// Follows a clock that may start over, through the lines of a trace. Only the distances between its readings decide,
 /// so the time at which the trace begins does not matter.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct TraceClock {
+pub(crate) struct WrappingClock {
     /// Both count from the beginning of the period that the first line is in, and so may be negative.
     earliest_ms: Option<f64>,
     last_ms: Option<f64>,
@@ -47,10 +47,10 @@ pub(crate) struct TraceClock {
     pub(super) has_paused: bool,
 }
 
-impl TraceClock {
+impl WrappingClock {
     /// A clock for lines that may be in any order.
-    pub(crate) fn for_sorting() -> TraceClock {
-        TraceClock { expects_disorder: true, ..TraceClock::default() }
+    pub(crate) fn for_unordered_lines() -> WrappingClock {
+        WrappingClock { expects_disorder: true, ..WrappingClock::default() }
     }
 
     /// Of all the times that a reading may stand for, the nearest to the last one, in milliseconds.

@@ -379,9 +379,9 @@ impl<'de: 'a, 'a> Deserialize<'de> for NodeNumbers<'a> {
 
 /// An object whose keys are the names of nodes, sorted by name. It usually has one entry, for which a map is too slow.
 #[derive(Debug)]
-pub(crate) struct ByName<'a, T>(Vec<(JsonText<'a>, T)>);
+pub(crate) struct ByNodeName<'a, T>(Vec<(JsonText<'a>, T)>);
 
-impl<'a, 'b, T> IntoIterator for &'b ByName<'a, T> {
+impl<'a, 'b, T> IntoIterator for &'b ByNodeName<'a, T> {
     type Item = &'b (JsonText<'a>, T);
     type IntoIter = std::slice::Iter<'b, (JsonText<'a>, T)>;
 
@@ -390,7 +390,7 @@ impl<'a, 'b, T> IntoIterator for &'b ByName<'a, T> {
     }
 }
 
-impl<'de: 'a, 'a, T: Deserialize<'de>> Deserialize<'de> for ByName<'a, T> {
+impl<'de: 'a, 'a, T: Deserialize<'de>> Deserialize<'de> for ByNodeName<'a, T> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         struct ByNameVisitor<T>(PhantomData<T>);
 
@@ -411,6 +411,6 @@ impl<'de: 'a, 'a, T: Deserialize<'de>> Deserialize<'de> for ByName<'a, T> {
             }
         }
 
-        deserializer.deserialize_map(ByNameVisitor(PhantomData)).map(|items| ByName(items))
+        deserializer.deserialize_map(ByNameVisitor(PhantomData)).map(|items| ByNodeName(items))
     }
 }

@@ -60,7 +60,7 @@ impl Breach {
     }
 
     /// Gives the actual value as `null` if the trace has that for the field.
-    pub(crate) fn naming_null(mut self, nulls: Fields) -> Breach {
+    pub(crate) fn showing_null_fields(mut self, nulls: Fields) -> Breach {
         if nulls.intersects(self.0.subject)
             && let Some((_, actual)) = self.0.values.iter_mut().find(|(name, _)| *name == "is")
         {
@@ -82,7 +82,7 @@ impl Breach {
     }
 
     /// Marks work that is left undone.
-    pub(crate) fn stalling(mut self) -> Breach {
+    pub(crate) fn marked_as_undone_work(mut self) -> Breach {
         self.0.risk = Risk::NoProgress;
         self
     }
@@ -99,14 +99,18 @@ impl Breach {
     ///
     /// A requirement may consist of several rules. The reason names the one that synod's Raft has `followed` in the
     /// same step, or else the main one.
-    pub(crate) fn reason(self, node: NodeId, followed: impl IntoIterator<Item = &'static Rule>) -> Reason {
+    pub(crate) fn into_reason(
+        self,
+        node: NodeId,
+        followed: impl IntoIterator<Item = &'static Rule>,
+    ) -> Reason {
         let Details { requirement, key, values, risk, .. } = *self.0;
         let relevant_rule = followed.into_iter().find(|rule| requirement.includes(rule));
         let rule = relevant_rule.unwrap_or(requirement.rules[0]);
 
         let mut reason = Reason::new(rule, node, None);
         reason.arguments.extend(values);
-        reason.with("requirement", String::from(requirement.sentence));
+        reason.with("requirement", String::from(requirement.sentence_key));
         reason.risk = risk;
         reason.violated_by_with_text(&RECORDED_VIOLATION, key);
         reason

@@ -100,29 +100,30 @@ pub(super) fn applied_and_compacted(step: &Step<'_>) -> Verdict {
         return Ok(());
     }
 
-    if let Some(applied) = observed.applied
-        && applied > commit.max(observed.snapshot)
+    if let Some(applied) = observed.last_applied
+        && applied > commit.max(observed.snapshot_index)
     {
         let requirement = if step.leads() { &COMMIT } else { &FOLLOW };
         return Err(Breach::new(requirement, "applies").comparing(applied, commit));
     }
 
-    if !observed.has_new_snapshot || observed.snapshot <= commit || matches!(step.input, Input::Restart) {
+    if !observed.has_new_snapshot || observed.snapshot_index <= commit || matches!(step.input, Input::Restart)
+    {
         return Ok(());
     }
 
     // The node may know of more committed entries than its commitIndex shows.
     let highest_allowed = if step.leads() { step.highest_committable() } else { step.highest_announced() };
     let committed = commit.max(highest_allowed);
-    require(observed.snapshot <= committed, || {
-        Breach::new(&COMPACT, "compacts").comparing(observed.snapshot, committed)
+    require(observed.snapshot_index <= committed, || {
+        Breach::new(&COMPACT, "compacts").comparing(observed.snapshot_index, committed)
     })
 }
 
 impl Step<'_> {
     /// The last entry that the node's snapshot shows to be committed, whatever its commitIndex is.
     pub(super) fn committed_by_snapshot(&self) -> u64 {
-        if self.permits(Deviation::CommitsBelowSnapshot) { self.observed.snapshot } else { 0 }
+        if self.permits(Deviation::CommitsBelowSnapshot) { self.observed.snapshot_index } else { 0 }
     }
 
     /// The nodes that a leader knows to have its entry at this index.

@@ -94,7 +94,7 @@ fn ignores_request_vote(step: &Step<'_>) -> bool {
         return false;
     }
 
-    let is_seen_silent = sent.is_empty() && step.observed.has_replies;
+    let is_seen_silent = sent.is_empty() && step.observed.records_sent_replies;
     let is_announced = config.option_is(&CHECK_QUORUM, "on") || config.option_is(&PREVOTE, "on");
     let grants =
         sent.iter().any(|(_, message)| matches!(message, Message::VoteReply { vote_granted: true, .. }));
@@ -192,7 +192,7 @@ fn moves_next_index(step: &Step<'_>) -> bool {
 
 /// A leader ignores a reply that has more fields than in Figure 2, since those may show that it is outdated.
 fn ignores_reply(step: &Step<'_>) -> bool {
-    step.observed.has_hints
+    step.observed.has_backtracking_hints
 }
 
 /// A follower that receives entries leaves it to a later request, such as a heartbeat, to raise its commitIndex.
@@ -212,14 +212,14 @@ fn commits_on_all(step: &Step<'_>) -> bool {
 fn writes_log_later(step: &Step<'_>) -> bool {
     let has_committed_on_disk = step
         .observed
-        .disk
+        .persisted_state
         .is_none_or(|disk| disk.log.common_prefix_len(&step.after.log) >= step.after.commit);
     step.after.role == Role::Leader && has_committed_on_disk
 }
 
 /// A follower rejects a request because it no longer has the entry that the consistency check asks for.
 fn rejects_compacted(step: &Step<'_>) -> bool {
-    step.append().is_some_and(|append| append.prev_log_index() < step.observed.snapshot)
+    step.append().is_some_and(|append| append.prev_log_index() < step.observed.snapshot_index)
 }
 
 /// A node's commitIndex is below its snapshot, as after a restart. The snapshot must be one from an earlier step.

@@ -191,7 +191,7 @@ pub(super) fn counted_votes(step: &Step<'_>) -> Verdict {
 
 /// Only the current leader and a granted vote may keep a follower from starting an election (§5.2).
 pub(super) fn timer(step: &Step<'_>) -> Verdict {
-    let Some(timer_ms) = step.observed.timer_ms else { return Ok(()) };
+    let Some(timer_ms) = step.observed.election_timer_ms else { return Ok(()) };
 
     let starts_afresh = matches!(step.input, Input::Restart | Input::ElectionTimeout | Input::Timeout);
     let is_or_was_leader = step.before.role == Role::Leader || step.after.role == Role::Leader;

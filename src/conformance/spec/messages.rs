@@ -50,7 +50,7 @@ pub(super) fn sent(step: &Step<'_>) -> Verdict {
 
 /// State: the term, the vote and the log are on stable storage before the node sends a message.
 pub(super) fn persisted_first(step: &Step<'_>) -> Verdict {
-    let Some(disk) = step.observed.disk else { return Ok(()) };
+    let Some(disk) = step.observed.persisted_state else { return Ok(()) };
     if step.sent.is_empty() {
         return Ok(());
     }

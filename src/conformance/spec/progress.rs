@@ -29,7 +29,7 @@ pub(super) const DUTIES: [Check; 9] = [
 
 /// A breach that consists in leaving work undone.
 fn undone(requirement: &'static Requirement, key: &'static str) -> Breach {
-    Breach::new(requirement, key).stalling()
+    Breach::new(requirement, key).marked_as_undone_work()
 }
 
 /// A node that steps down whenever it gets a vote, a command or a follower's reply never gets anything done.

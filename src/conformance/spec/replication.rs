@@ -191,7 +191,7 @@ impl Step<'_> {
 
     /// The last index in the snapshot. The entries up to it are committed, so they equal the leader's.
     fn compacted(&self) -> u64 {
-        self.observed.snapshot.min(self.before.last_index())
+        self.observed.snapshot_index.min(self.before.last_index())
     }
 
     /// Whether the node had the entry before the new ones, which is the consistency check (§5.3).

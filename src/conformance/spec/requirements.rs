@@ -21,7 +21,7 @@ use crate::protocol::raft::rules;
 /// One sentence of the paper.
 pub(crate) struct Requirement {
     /// The catalog key of the sentence.
-    pub sentence: &'static str,
+    pub sentence_key: &'static str,
     /// The rules by which synod's own Raft meets it, with the main one first. They give a finding its name.
     pub rules: &'static [&'static Rule],
     /// What depends on it.
@@ -39,7 +39,7 @@ impl Requirement {
 macro_rules! requirements {
     ($($(#[$doc:meta])* $name:ident = $sentence:literal, $risk:ident, [$($rule:ident),+];)*) => {
         $($(#[$doc])* pub(crate) static $name: Requirement =
-            Requirement { sentence: $sentence, rules: &[$(&rules::$rule),+], risk: Risk::$risk };)*
+            Requirement { sentence_key: $sentence, rules: &[$(&rules::$rule),+], risk: Risk::$risk };)*
     };
 }
 
@@ -123,7 +123,7 @@ pub(crate) fn counts_quorum(rule: &'static Rule) -> bool {
 }
 
 /// Whether a rule is only about a node's own vote and log, so that it is the same whoever the members are.
-pub(crate) fn holds_for_any_members(rule: &'static Rule) -> bool {
+pub(crate) fn is_independent_of_members(rule: &'static Rule) -> bool {
     let requirements = [
         &PERSIST_LOG,
         &ONE_VOTE,

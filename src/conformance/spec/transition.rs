@@ -36,7 +36,7 @@ pub(super) fn vote(step: &Step<'_>) -> Verdict {
 pub(super) fn role(step: &Step<'_>) -> Verdict {
     let Step { before, after, observed, .. } = *step;
     let becomes_leader = step.was(Role::Candidate) && after.role == Role::Leader;
-    if !becomes_leader || !observed.has_votes {
+    if !becomes_leader || !observed.knows_all_votes {
         return Ok(());
     }
 
@@ -68,7 +68,7 @@ pub(super) fn commit_index(step: &Step<'_>) -> Verdict {
     if actual == old || !step.stays_leader() || !step.knows(Fields::LOG) {
         return Ok(());
     }
-    if step.observed.has_acknowledgments {
+    if step.observed.knows_acknowledgments {
         return commit::leader_commit(step);
     }
 

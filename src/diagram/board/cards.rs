@@ -1,6 +1,6 @@
 //! The texts on the cards of a board.
 
-use super::notes::Notes;
+use super::notes::BoardNotes;
 use crate::diagram::contents::Card;
 use crate::diagram::contents::Tally;
 use crate::diagram::map::MIN_FRAMED_CARD;
@@ -15,14 +15,19 @@ const EDGE_COLUMNS: u16 = 2;
 pub(crate) const EDGE_ROWS: u16 = 2;
 
 /// The lines inside a card of this width: the fields that its row of the table has no line for, and then its timer.
-pub(crate) fn lines(card: &Card, table: &NodeTable, columns: u16, catalog: &MessageCatalog) -> Vec<String> {
+pub(crate) fn body_lines(
+    card: &Card,
+    table: &NodeTable,
+    columns: u16,
+    catalog: &MessageCatalog,
+) -> Vec<String> {
     let room = usize::from(columns.saturating_sub(EDGE_COLUMNS)).max(1);
 
-    let mut texts = card.facts(catalog);
+    let mut texts = card.field_lines(catalog);
     let has_own_promise = table.rows.iter().any(|row| row.id == card.id && !row.card_lines.is_empty());
     if has_own_promise {
         let lines = card.lines.iter().filter(|line| line.label_key != "promise").cloned().collect();
-        texts = Card { lines, ..card.clone() }.facts(catalog);
+        texts = Card { lines, ..card.clone() }.field_lines(catalog);
     }
 
     if let Some(number) = card.main_number()
@@ -38,7 +43,12 @@ pub(crate) fn lines(card: &Card, table: &NodeTable, columns: u16, catalog: &Mess
 }
 
 /// The lines of all labels of a node inside a card of this width.
-pub(crate) fn labels(notes: &Notes, node: NodeId, columns: u16, catalog: &MessageCatalog) -> Vec<String> {
+pub(crate) fn node_label_lines(
+    notes: &BoardNotes,
+    node: NodeId,
+    columns: u16,
+    catalog: &MessageCatalog,
+) -> Vec<String> {
     notes.labels_of(node).flat_map(|label| label_lines(label.get(catalog), columns)).collect()
 }
 
@@ -67,15 +77,15 @@ fn main_heading(card: &Card, table: &NodeTable, catalog: &MessageCatalog) -> Opt
 }
 
 /// The votes or copies that a node is still collecting.
-pub(crate) fn open_tally(card: &Card) -> Option<Tally> {
-    card.tally.filter(|tally| tally.yes < tally.needed)
+pub(crate) fn unfinished_tally(card: &Card) -> Option<Tally> {
+    card.quorum_tally.filter(|tally| tally.agreed < tally.quorum_size)
 }
 
 /// The least width of a card that has its name and a form of its role, and breaks no word.
 pub(super) fn min_columns(card: &Card, catalog: &MessageCatalog) -> usize {
     // A title may cover the right corner, but not the left one.
     let title_with_corner = width(&format!("{} {}", card.id, card.role_text(catalog))) + 1;
-    let fields = card.facts(catalog);
+    let fields = card.field_lines(catalog);
     let words = fields.iter().flat_map(|field| field.split_whitespace());
     words
         .map(|word| width(word) + usize::from(EDGE_COLUMNS))

@@ -1,7 +1,7 @@
 //! The notes of a board: the injected bugs, the violated guarantees, and the groups of nodes that a text compares.
 
 use super::shards::Resharding;
-use super::story::{Phrase, StoryState};
+use super::story::{StoryState, TranslatedPhrase};
 use crate::i18n::MessageCatalog;
 use crate::model::overview::{Overview, RoundKind, RoundState, Tone};
 use crate::model::{Datum, Facts, NodeSet, UiText, Violation};
@@ -10,12 +10,12 @@ use crate::util::text::join;
 
 /// Some nodes that a lesson names together, such as a majority.
 #[derive(Clone, Debug)]
-pub(crate) struct Group {
+pub(crate) struct NamedNodeGroup {
     pub nodes: NodeSet,
-    pub name: Phrase,
+    pub name: TranslatedPhrase,
 }
 
-impl Group {
+impl NamedNodeGroup {
     pub fn name(&self, catalog: &MessageCatalog) -> &str {
         self.name.get(catalog)
     }
@@ -23,63 +23,63 @@ impl Group {
 
 /// What a board shows besides the cluster.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Notes {
+pub(crate) struct BoardNotes {
     /// That bugs are injected. The text may take their titles as `names`.
-    pub bugs: Option<UiText>,
+    pub injected_bugs_text: Option<UiText>,
     pub bug_titles: Vec<UiText>,
     /// Whether this is a twin whose copied timeouts hide the effect of a timer bug.
-    pub hides_timer_bug: bool,
+    pub is_timer_bug_masked: bool,
     /// The ids of the violated guarantees, the newest first.
-    pub violated: Vec<&'static str>,
+    pub violated_guarantees: Vec<&'static str>,
     /// The requests of the clients that are shown.
-    pub requests: Vec<Request>,
+    pub client_requests: Vec<Request>,
     pub hides_verdicts: bool,
     /// The lines that the lesson adds to the cards.
-    pub labels: Vec<(NodeId, Phrase)>,
-    pub groups: Vec<Group>,
+    pub card_labels: Vec<(NodeId, TranslatedPhrase)>,
+    pub groups: Vec<NamedNodeGroup>,
     /// The picture that takes the place of the cluster.
     pub shards: Option<Resharding>,
     pub story: Option<StoryState>,
     /// Whether the cards stand where those of a story do, even if this page has logs.
-    pub has_story_width: bool,
+    pub keeps_story_card_width: bool,
 }
 
-impl Notes {
+impl BoardNotes {
     pub fn request_at(&self, node: NodeId) -> Option<&Request> {
-        self.requests.iter().find(|request| request.node == node)
+        self.client_requests.iter().find(|request| request.node == node)
     }
 
     /// Whether a request is shown as a read that has returned a stale value.
-    pub fn is_stale(&self, request: &Request) -> bool {
+    pub fn is_stale_read(&self, request: &Request) -> bool {
         request.is_stale_read && !self.hides_verdicts
     }
 
-    pub fn labels_of(&self, node: NodeId) -> impl Iterator<Item = &Phrase> {
-        self.labels.iter().filter(move |(owner, _)| *owner == node).map(|(_, text)| text)
+    pub fn labels_of(&self, node: NodeId) -> impl Iterator<Item = &TranslatedPhrase> {
+        self.card_labels.iter().filter(move |(owner, _)| *owner == node).map(|(_, text)| text)
     }
 
     pub fn bugs_text(&self, catalog: &MessageCatalog) -> Option<UiText> {
         let titles = join(self.bug_titles.iter().map(|title| catalog.format(title)), "; ");
-        Some(self.bugs.clone()?.with("names", titles))
+        Some(self.injected_bugs_text.clone()?.with("names", titles))
     }
 
     /// Whether there is a bug or a violation to report.
-    pub fn has_alert(&self) -> bool {
-        self.bugs.is_some() || !self.violated.is_empty()
+    pub fn has_bug_or_violation(&self) -> bool {
+        self.injected_bugs_text.is_some() || !self.violated_guarantees.is_empty()
     }
 
     /// Describes the newest violation, if there is one. A row has no room to explain several, and a short row keeps
     /// only the plain words.
     #[cfg(feature = "screen")]
-    pub fn violation(&self, columns: usize, catalog: &MessageCatalog) -> Option<String> {
-        let guarantee = self.violated.first()?;
+    pub fn describe_violation(&self, columns: usize, catalog: &MessageCatalog) -> Option<String> {
+        let guarantee = self.violated_guarantees.first()?;
         let whole = describe_violation(guarantee, catalog);
         let fits = crate::util::text_layout::width(&whole) <= columns;
         Some(if fits { whole } else { catalog.get(&format!("guarantee.{guarantee}.plain")).into() })
     }
 
     /// The nodes that are in both of two groups.
-    pub fn overlap(&self) -> NodeSet {
+    pub fn group_overlap(&self) -> NodeSet {
         match &self.groups[..] {
             [first, second] => first.nodes.intersection(second.nodes),
             _ => NodeSet::default(),
@@ -87,8 +87,8 @@ impl Notes {
     }
 
     /// Names the nodes that are in both of two groups, if there are any.
-    pub fn overlap_text(&self, catalog: &MessageCatalog) -> Option<String> {
-        let shared = self.overlap();
+    pub fn describe_group_overlap(&self, catalog: &MessageCatalog) -> Option<String> {
+        let shared = self.group_overlap();
         let nodes = join(shared.iter(), &catalog.comma());
         (!shared.is_empty()).then(|| catalog.fill("board.in-both", &[("nodes", nodes.into())]))
     }
@@ -96,16 +96,16 @@ impl Notes {
     /// All notes, for screen readers.
     pub fn describe(&self, catalog: &MessageCatalog) -> Vec<String> {
         let mut lines: Vec<String> =
-            self.violated.iter().map(|guarantee| describe_violation(guarantee, catalog)).collect();
+            self.violated_guarantees.iter().map(|guarantee| describe_violation(guarantee, catalog)).collect();
         lines.extend(self.bugs_text(catalog).map(|bugs| catalog.format(&bugs)));
-        lines.extend(self.hides_timer_bug.then(|| catalog.get("versus.timeouts-copied").into()));
-        lines.extend(self.labels.iter().map(|(node, text)| format!("{node}: {}", text.get(catalog))));
+        lines.extend(self.is_timer_bug_masked.then(|| catalog.get("versus.timeouts-copied").into()));
+        lines.extend(self.card_labels.iter().map(|(node, text)| format!("{node}: {}", text.get(catalog))));
         for group in &self.groups {
             let name = String::from(group.name(catalog));
             let nodes = join(group.nodes.iter(), &catalog.comma());
             lines.push(catalog.fill("board.group", &[("name", name.into()), ("nodes", nodes.into())]));
         }
-        lines.extend(self.overlap_text(catalog));
+        lines.extend(self.describe_group_overlap(catalog));
         lines.extend(self.shards.iter().map(|shards| catalog.format(&shards.summary())));
         lines
     }

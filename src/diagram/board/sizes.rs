@@ -1,7 +1,7 @@
 //! Measures what the states on a board need at most, so that they can share one [layout](super::layout).
 
 use super::StateStyle;
-use super::focus::Part;
+use super::filter::PicturePart;
 use super::shards::Resharding;
 use super::{BoardState, ShownParts, cards};
 use crate::diagram::Diagram;
@@ -34,24 +34,24 @@ const MIN_SHARED_COLUMNS: u16 = 35;
 
 /// The room that all tasks of a lesson keep if they can, so that the cards stay in place from one to the next.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Reserve {
+pub(crate) struct ReservedRows {
     pub tracker_rows: u16,
     /// The lines inside a card that holds its node's state.
     pub card_lines: u16,
 }
 
-impl Reserve {
-    pub const NONE: Reserve = Reserve { tracker_rows: 0, card_lines: 0 };
+impl ReservedRows {
+    pub const NONE: ReservedRows = ReservedRows { tracker_rows: 0, card_lines: 0 };
 
     /// Grows until it has room for this state.
-    pub fn include(&mut self, parts: &ShownParts, facts: &Facts, catalog: &MessageCatalog) {
+    pub fn grow_to_fit(&mut self, parts: &ShownParts, facts: &Facts, catalog: &MessageCatalog) {
         if !parts.has_table() {
-            let cards = Diagram::of(facts, &parts.show).cards;
-            let lines = largest(&cards, |card| card.facts(catalog).len() + meter_lines(card));
+            let cards = Diagram::of(facts, &parts.visibility).cards;
+            let lines = largest(&cards, |card| card.field_lines(catalog).len() + meter_lines(card));
             self.card_lines = self.card_lines.max(lines);
         }
         if self.tracker_rows < MAX_TRACKER_ROWS {
-            let state = parts.of(facts);
+            let state = parts.board_state(facts);
             let rounds = begun_rounds(&state) as u16;
             self.tracker_rows = rounds.min(max_tracker_rows(&state)).max(self.tracker_rows);
         }
@@ -62,49 +62,50 @@ impl Reserve {
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct LaneRows {
     /// For the messages in flight, the faults of the network, and the newest rows of the trail.
-    pub least: u16,
+    pub minimum: u16,
     /// With all rows that the page is about.
-    pub recent: u16,
+    pub with_recent_trail: u16,
     /// With a divider, and a row for each message in flight.
-    pub separate: u16,
+    pub with_row_per_message: u16,
     /// With the whole trail.
-    pub all: u16,
+    pub with_whole_trail: u16,
 }
 
 impl LaneRows {
     /// For states that are not known yet: two broadcasts and their replies, and more if there is room.
-    const USUAL: LaneRows = LaneRows { least: 2, recent: 4, separate: 4, all: 7 };
+    const USUAL: LaneRows =
+        LaneRows { minimum: 2, with_recent_trail: 4, with_row_per_message: 4, with_whole_trail: 7 };
 
     fn of(diagram: &Diagram, state: &BoardState) -> LaneRows {
         let messages: Vec<_> = state.in_flight(diagram).map(|message| (message, ())).collect();
         let shared: BTreeSet<usize> =
-            grouping::of_messages(&messages).iter().map(|found| found.row).collect();
+            grouping::of_messages(&messages).iter().map(|found| found.row_class).collect();
 
-        let has_faulty_links = !diagram.cuts.is_empty() || !diagram.slow.is_empty();
-        let notes =
-            usize::from(diagram.groups.len() > 1) + links::drawn(diagram).len().max(has_faulty_links.into());
-        let notes = if state.focus.hides(Part::Links) { 0 } else { notes };
+        let has_faulty_links = !diagram.cut_links.is_empty() || !diagram.slow_links.is_empty();
+        let notes = usize::from(diagram.partition_groups.len() > 1)
+            + links::faulty_link_rows(diagram).len().max(has_faulty_links.into());
+        let notes = if state.filter.hides(PicturePart::FaultyLinks) { 0 } else { notes };
 
-        let older = state.trail.iter().take_while(|row| !row.is_after(state.recent_after)).count();
+        let older = state.trail.iter().take_while(|row| !row.has_step_after(state.recent_after_step)).count();
         let recent = state.trail.len() - older;
         let divider = usize::from(!shared.is_empty() && !state.trail.is_empty());
         let separate = notes + recent + divider + messages.len();
 
         let limited = |rows: usize| rows.min(MAX_LANE_ROWS.into()) as u16;
         LaneRows {
-            least: limited(notes + shared.len() + recent.min(URGENT_TRAIL_ROWS.into())),
-            recent: limited(notes + shared.len() + recent),
-            separate: limited(separate),
-            all: limited(separate + older),
+            minimum: limited(notes + shared.len() + recent.min(URGENT_TRAIL_ROWS.into())),
+            with_recent_trail: limited(notes + shared.len() + recent),
+            with_row_per_message: limited(separate),
+            with_whole_trail: limited(separate + older),
         }
     }
 
     fn max(self, other: LaneRows) -> LaneRows {
         LaneRows {
-            least: self.least.max(other.least),
-            recent: self.recent.max(other.recent),
-            separate: self.separate.max(other.separate),
-            all: self.all.max(other.all),
+            minimum: self.minimum.max(other.minimum),
+            with_recent_trail: self.with_recent_trail.max(other.with_recent_trail),
+            with_row_per_message: self.with_row_per_message.max(other.with_row_per_message),
+            with_whole_trail: self.with_whole_trail.max(other.with_whole_trail),
         }
     }
 }
@@ -148,7 +149,7 @@ pub(crate) struct BoardSizes<'a> {
     pub(super) grid_width: u16,
     /// The least width of a card that holds its node's state.
     pub(super) card_columns: u16,
-    pub(super) reserve: Reserve,
+    pub(super) reserve: ReservedRows,
 }
 
 impl<'a> BoardSizes<'a> {
@@ -172,15 +173,15 @@ impl<'a> BoardSizes<'a> {
         let essential_columns =
             largest(states, |state| state_width(&state.table, &REPLACEABLE_COLUMNS, catalog));
 
-        let look = states.first().map_or_default(|state| state.look);
+        let look = states.first().map_or_default(|state| state.state_style);
 
         BoardSizes {
             table: states.first().map_or_default(|state| state.table.clone()),
             tracker_rows: rounds.min(states.first().map_or(0, max_tracker_rows)),
             has_observations: states.iter().any(|state| !state.table.grid.observations.is_empty()),
-            has_alert: states.iter().any(|state| state.notes.has_alert()),
+            has_alert: states.iter().any(|state| state.notes.has_bug_or_violation()),
             is_story: states.iter().any(|state| state.notes.story.is_some()),
-            has_story_width: states.iter().any(|state| state.notes.has_story_width),
+            has_story_width: states.iter().any(|state| state.notes.keeps_story_card_width),
             has_clients: diagrams.iter().any(|diagram| !diagram.clients.is_empty()),
             look,
             lanes: LaneRows::USUAL,
@@ -206,7 +207,7 @@ impl<'a> BoardSizes<'a> {
             essential_width: name_width + essential_columns,
             grid_width: largest(states, |state| grid_width(&state.table, catalog)),
             card_columns: largest(&cards, |card| cards::min_columns(card, catalog)),
-            reserve: Reserve::NONE,
+            reserve: ReservedRows::NONE,
             nodes,
             has_table,
             diagrams,
@@ -216,14 +217,14 @@ impl<'a> BoardSizes<'a> {
 
     /// Keeps room for the other tasks of the lesson.
     #[must_use]
-    pub fn reserving(self, reserve: Reserve) -> BoardSizes<'a> {
+    pub fn with_reserved_rows(self, reserve: ReservedRows) -> BoardSizes<'a> {
         BoardSizes { reserve, ..self }
     }
 
     /// Makes room for the messages of the state that is shown, and none for the verdicts that it hides.
     pub fn fit_to(&mut self, diagram: &Diagram, state: &BoardState) {
         if state.notes.hides_verdicts {
-            self.has_alert = state.notes.has_alert();
+            self.has_alert = state.notes.has_bug_or_violation();
             self.has_observations = false;
             self.has_overlap = false;
         }
@@ -233,22 +234,25 @@ impl<'a> BoardSizes<'a> {
 
     /// In an exercise, only the messages that can arrive are worth the room of the cards. The trail can go, and blocked
     /// messages need only one row, which counts them.
-    pub fn prefer_deliverable(&mut self, diagram: &Diagram, state: &BoardState) {
-        let blocked: Vec<u64> =
-            state.in_flight(diagram).filter(|message| !message.arrives).map(|message| message.id).collect();
+    pub fn fit_deliverable_messages_only(&mut self, diagram: &Diagram, state: &BoardState) {
+        let blocked: Vec<u64> = state
+            .in_flight(diagram)
+            .filter(|message| !message.can_arrive)
+            .map(|message| message.id)
+            .collect();
         let count_rows = u16::from(!blocked.is_empty());
 
         let bare =
-            BoardState { hidden_messages: blocked, focus: state.focus.clone(), ..BoardState::default() };
-        let essential = LaneRows::of(diagram, &bare).least + count_rows;
-        self.spare_lane_rows = self.lanes.least.saturating_sub(essential.max(1));
+            BoardState { hidden_messages: blocked, filter: state.filter.clone(), ..BoardState::default() };
+        let essential = LaneRows::of(diagram, &bare).minimum + count_rows;
+        self.spare_lane_rows = self.lanes.minimum.saturating_sub(essential.max(1));
     }
 
     /// Makes room for all that another board needs, so that two runs look alike.
-    pub fn align_with(&mut self, other: &BoardSizes<'a>) {
+    pub fn grow_to_match(&mut self, other: &BoardSizes<'a>) {
         self.twin = Some(Box::new(BoardSizes { twin: None, ..other.clone() }));
         self.tracker_rows = self.tracker_rows.max(other.tracker_rows);
-        self.reserve = Reserve::NONE;
+        self.reserve = ReservedRows::NONE;
         self.lanes = self.lanes.max(other.lanes);
         self.bands = self.bands.max(other.bands);
         self.has_rounds |= other.has_rounds;
@@ -273,7 +277,7 @@ impl<'a> BoardSizes<'a> {
     }
 
     /// Whether a board of this width would lose some of the nodes' state.
-    pub fn is_cut_at(&self, columns: u16) -> bool {
+    pub fn cuts_state_at_width(&self, columns: u16) -> bool {
         if self.has_table && self.look != StateStyle::Table {
             !self.has_wide_cards(columns)
         } else if self.has_table {
@@ -335,7 +339,7 @@ impl<'a> BoardSizes<'a> {
                 .max()
                 .unwrap_or(0);
             let meter = if self.has_table { 0 } else { meter_lines(card) };
-            cards::lines(card, &self.table, columns, self.catalog).len() + added + meter
+            cards::body_lines(card, &self.table, columns, self.catalog).len() + added + meter
         })
     }
 }
@@ -353,9 +357,9 @@ fn distinct_cards<'a>(diagrams: &[&'a Diagram]) -> Vec<&'a Card> {
 
 /// Bands say what has become of each ballot, so above them the tracker has only the phases of one.
 fn max_tracker_rows(state: &BoardState) -> u16 {
-    if state.focus.hides(Part::Tracker) {
+    if state.filter.hides(PicturePart::RoundTracker) {
         0
-    } else if state.look == StateStyle::Bands {
+    } else if state.state_style == StateStyle::CardsAndBallotBands {
         1
     } else {
         MAX_TRACKER_ROWS
@@ -401,13 +405,13 @@ fn begun_rounds(state: &BoardState) -> usize {
 
 /// The number of these nodes that are collecting votes.
 fn count_elections(cards: &[Card]) -> usize {
-    let tallies = cards.iter().filter_map(|card| card.tally);
+    let tallies = cards.iter().filter_map(|card| card.quorum_tally);
     tallies.filter(|tally| tally.is_election).count()
 }
 
 /// The lines that a card needs for its tally. The tracker has the votes of an election.
 fn meter_lines(card: &Card) -> usize {
-    usize::from(cards::open_tally(card).is_some() && count_elections(std::slice::from_ref(card)) == 0)
+    usize::from(cards::unfinished_tally(card).is_some() && count_elections(std::slice::from_ref(card)) == 0)
 }
 
 /// The width of the state columns, except those with these ids.

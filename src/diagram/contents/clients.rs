@@ -53,5 +53,5 @@ fn client(request: &Request, names: &NodeNames) -> Client {
         RequestStatus::Acknowledged(_) => "diagram.client-told",
         RequestStatus::Unknown => "diagram.client-unknown",
     };
-    Client { node: request.node, command: show::request(request, names), status_key }
+    Client { node: request.node, command: show::describe_request(request, names), status_key }
 }

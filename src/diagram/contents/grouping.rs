@@ -14,9 +14,9 @@ use std::hash::{Hash, Hasher};
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct GroupingKey {
     /// It is the same for like messages.
-    pub contents: usize,
+    pub content_class: usize,
     /// It is the same for those that can share a row.
-    pub row: usize,
+    pub row_class: usize,
 }
 
 /// What like messages have in common.
@@ -61,14 +61,14 @@ pub(crate) fn of_messages<Fate: Copy + Eq + Hash>(messages: &[(&ShownMessage, Fa
         let (message, fate) = messages[index];
         let is_reply = message.class.is_reply;
         let (hub, peer) = if is_reply { (message.to, message.from) } else { (message.from, message.to) };
-        let contents = *numbers.get_or_insert(Contents { hub, message }, index);
+        let content_class = *numbers.get_or_insert(Contents { hub, message }, index);
 
-        let series = (contents, is_reply.then_some(fate));
+        let series = (content_class, is_reply.then_some(fate));
         let copy: &mut usize = copies.get_or_insert((series, peer), 0);
-        let row = *rows.get_or_insert((series, *copy), index);
+        let row_class = *rows.get_or_insert((series, *copy), index);
         *copy += 1;
 
-        found[index] = GroupingKey { contents, row };
+        found[index] = GroupingKey { content_class, row_class };
     }
     found
 }

@@ -52,10 +52,10 @@ impl Row {
             Row::Entries(entries) => entry_text(entries, index as u64, show),
             Row::Commands(log) => {
                 let command = log.entry(index as u64).and_then(|entry| entry.command.clone());
-                show.brief(&command.into())
+                show.format_briefly(&command.into())
             }
-            Row::List(items) => show.brief(&items[index - 1]),
-            Row::Single(value) => show.brief(value),
+            Row::List(items) => show.format_briefly(&items[index - 1]),
+            Row::Single(value) => show.format_briefly(value),
         }
     }
 }
@@ -63,7 +63,7 @@ impl Row {
 /// The text of a log entry. Of the entries that a snapshot has replaced, only the last one still has its term.
 fn entry_text(entries: &Entries, index: u64, show: &Visibility) -> String {
     if let Some(entry) = entries.entry(index) {
-        return show.entry(entry);
+        return show.format_entry(entry);
     }
     match entries.log().term_at(index) {
         Some(term) if index == entries.prev_index() => format!("{term}:{OMITTED}"),
@@ -107,7 +107,7 @@ pub(super) fn fill(
     max_entries: usize,
 ) -> Vec<TableColumn> {
     let mut headings = Vec::new();
-    for field in show.at(DiagramPosition::Table) {
+    for field in show.fields_at(DiagramPosition::Table) {
         let rows: Vec<Row> = nodes.iter().map(|node| Row::new(node.read(field.whole()))).collect();
         let is_list = rows.iter().any(Row::is_list);
         let columns = visible_columns(&rows, max_entries);
@@ -118,13 +118,13 @@ pub(super) fn fill(
             headings.push(TableColumn { label_key: field.why_name, index });
         }
 
-        let shows_commits = is_list && show.at(DiagramPosition::CommitMark).next().is_some();
+        let shows_commits = is_list && show.fields_at(DiagramPosition::CommitMark).next().is_some();
         for ((card, node), row) in cards.iter_mut().zip(nodes).zip(rows) {
             if row.len() == 0 {
                 continue;
             }
             // The node may not have filled all columns of the previous fields.
-            card.row.resize(first_column, Cell::default());
+            card.table_row.resize(first_column, Cell::default());
 
             for column in columns.iter().take_while(|column| column.index <= row.len()) {
                 let index = column.index as u64;
@@ -133,7 +133,7 @@ pub(super) fn fill(
                 let is_committed = shows_commits
                     && node.knows_committed(index)
                     && decision_unlike_accepted(node, index).is_none();
-                card.row.push(Cell { is_committed, hue, text });
+                card.table_row.push(Cell { is_committed, hue, text });
             }
         }
     }

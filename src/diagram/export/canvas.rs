@@ -9,18 +9,18 @@ use crate::util::text_layout::width;
 /// A position or a size in pixels.
 pub(crate) type Point = (f32, f32);
 
-pub(crate) const PAPER: &str = "#ffffff";
-pub(crate) const STRIPE: &str = "#f6f7f9";
-pub(crate) const TEXT: &str = "#1c2028";
-pub(crate) const DIM: &str = "#575e6b";
-pub(crate) const LANE: &str = "#8a909c";
-pub(crate) const GOOD: &str = "#00704e";
-pub(crate) const BAD: &str = "#b3122f";
+pub(crate) const BACKGROUND_COLOR: &str = "#ffffff";
+pub(crate) const STRIPE_COLOR: &str = "#f6f7f9";
+pub(crate) const TEXT_COLOR: &str = "#1c2028";
+pub(crate) const DIM_COLOR: &str = "#575e6b";
+pub(crate) const LANE_COLOR: &str = "#8a909c";
+pub(crate) const GOOD_COLOR: &str = "#00704e";
+pub(crate) const BAD_COLOR: &str = "#b3122f";
 /// The first two candidates for a term that nobody has won.
 #[cfg(feature = "screen")]
-pub(crate) const RIVALS: [&str; 2] = ["#9911ee", "#006c8c"];
+pub(crate) const RIVAL_CANDIDATE_COLORS: [&str; 2] = ["#9911ee", "#006c8c"];
 /// The dash pattern of a solid line.
-pub(crate) const SOLID: &str = "";
+pub(crate) const SOLID_LINE: &str = "";
 
 /// The colors of a hue.
 #[derive(Clone, Copy)]
@@ -39,7 +39,7 @@ const HUES: [HueColors; 5] = [
     HueColors { ink: "#516029", pale: "#f3eda0" },
     HueColors { ink: "#266d52", pale: "#b9e5d8" },
 ];
-const NO_HUE: HueColors = HueColors { ink: TEXT, pale: "#eceef2" };
+const NO_HUE: HueColors = HueColors { ink: TEXT_COLOR, pale: "#eceef2" };
 
 const FONTS: &str = "Helvetica, Arial, 'Liberation Sans', 'Noto Sans CJK SC', sans-serif";
 const FONT_SIZE: f32 = 14.0;
@@ -52,12 +52,12 @@ fn colors(hue: u64) -> HueColors {
 }
 
 /// The color of lines and text for a term or ballot.
-pub(crate) fn ink(hue: u64) -> &'static str {
+pub(crate) fn line_color(hue: u64) -> &'static str {
     colors(hue).ink
 }
 
 /// The background for a term or ballot.
-pub(crate) fn pale(hue: u64) -> &'static str {
+pub(crate) fn background_color(hue: u64) -> &'static str {
     colors(hue).pale
 }
 
@@ -106,7 +106,7 @@ impl Canvas {
         );
 
         let mut canvas = Canvas { svg: header };
-        canvas.rectangle((0.0, 0.0), (width, height), PAPER, "none");
+        canvas.rectangle((0.0, 0.0), (width, height), BACKGROUND_COLOR, "none");
         canvas
     }
 
@@ -133,9 +133,10 @@ impl Canvas {
             &format!("<polygon points=\"{}\" fill=\"{fill}\" stroke=\"{stroke}\"/>\n", points(corners));
     }
 
-    /// A line through the points. `dashes` is [`SOLID`], or the lengths of a dash and a gap.
+    /// A line through the points. `dashes` is [`SOLID_LINE`], or the lengths of a dash and a gap.
     pub fn line(&mut self, through: &[Point], color: &str, dashes: &str) {
-        let dashes = if dashes == SOLID { String::new() } else { format!(" stroke-dasharray=\"{dashes}\"") };
+        let dashes =
+            if dashes == SOLID_LINE { String::new() } else { format!(" stroke-dasharray=\"{dashes}\"") };
         self.svg += &format!(
             "<polyline points=\"{}\" fill=\"none\" stroke=\"{color}\" stroke-width=\"1.5\"{dashes}/>\n",
             points(through)
@@ -143,8 +144,8 @@ impl Canvas {
     }
 
     pub fn cross(&mut self, (x, y): Point, reach: f32, color: &str) {
-        self.line(&[(x - reach, y - reach), (x + reach, y + reach)], color, SOLID);
-        self.line(&[(x - reach, y + reach), (x + reach, y - reach)], color, SOLID);
+        self.line(&[(x - reach, y - reach), (x + reach, y + reach)], color, SOLID_LINE);
+        self.line(&[(x - reach, y + reach), (x + reach, y - reach)], color, SOLID_LINE);
     }
 
     /// The head of an arrow that comes from `tail`.
@@ -173,10 +174,11 @@ impl Canvas {
     }
 
     /// A text with a white outline, which keeps it readable on top of lines.
-    pub fn label(&mut self, at: Point, anchor: Anchor, text: &str, color: &str) {
+    pub fn outlined_text(&mut self, at: Point, anchor: Anchor, text: &str, color: &str) {
         // `paint-order` would need one element only, but a program that ignores it would paint over the letters.
+        let paper = BACKGROUND_COLOR;
         let outline =
-            format!("fill=\"{PAPER}\" stroke=\"{PAPER}\" stroke-width=\"5\" stroke-linejoin=\"round\"");
+            format!("fill=\"{paper}\" stroke=\"{paper}\" stroke-width=\"5\" stroke-linejoin=\"round\"");
         self.text_with(at, anchor, text, &(outline + " aria-hidden=\"true\""));
         self.text(at, anchor, text, color);
     }

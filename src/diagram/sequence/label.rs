@@ -1,6 +1,6 @@
 //! The message column of a sequence diagram: a message, a client's request or a timer.
 
-use crate::explain::why::causal_history::about_message;
+use crate::explain::why::causal_history::message_reference;
 use crate::i18n::MessageCatalog;
 use crate::model::overview::Tile;
 use crate::model::{AnyEnvelope, Datum, Event, UiText};
@@ -59,7 +59,7 @@ pub(super) fn of_message(message: &dyn AnyEnvelope, catalog: &MessageCatalog) ->
 
 /// The label that the catalog has for a message, if it has one.
 fn catalog_label(message: &dyn AnyEnvelope, catalog: &MessageCatalog) -> Option<String> {
-    let text = about_message(message, catalog.names());
+    let text = message_reference(message, catalog.names());
     let Datum::Nested(label) = text.argument("kind") else { return None };
     let key = label.key;
     let mut values = text.arguments;

@@ -7,7 +7,7 @@
 //! │     ●───╳ │    n2's message to n3 is dropped
 //! ```
 
-use super::{Arrow, Fate, Mark, NodeEvent, Row};
+use super::{Arrow, Fate, NodeEvent, Row, RowEvent};
 use crate::i18n::MessageCatalog;
 use crate::model::NodeId;
 use crate::util::text::distinct;
@@ -17,11 +17,11 @@ use crate::util::text::distinct;
 pub(crate) enum Symbol {
     Blank,
     Lane,
-    Sender,
-    SentEarlier,
-    Line,
-    Right,
-    Left,
+    ArrowTail,
+    TailSentEarlier,
+    ArrowLine,
+    ArrowheadRight,
+    ArrowheadLeft,
     ToSelf,
     Refused,
     Dropped,
@@ -31,14 +31,14 @@ pub(crate) enum Symbol {
     InFlightRight,
     InFlightLeft,
     Waiting,
-    Wall,
-    Client,
+    PartitionWall,
+    ClientRequest,
     Timer,
     Crash,
     Down,
     Restart,
-    Other,
-    Cluster,
+    OtherNodeEvent,
+    ClusterEvent,
     Heartbeats,
 }
 
@@ -49,11 +49,11 @@ impl Symbol {
             // The lanes, and a message that arrives.
             Symbol::Blank => (' ', ' '),
             Symbol::Lane => ('│', '|'),
-            Symbol::Sender => ('●', 'o'),
-            Symbol::SentEarlier => ('○', '*'),
-            Symbol::Line => ('─', '-'),
-            Symbol::Right => ('▶', '>'),
-            Symbol::Left => ('◀', '<'),
+            Symbol::ArrowTail => ('●', 'o'),
+            Symbol::TailSentEarlier => ('○', '*'),
+            Symbol::ArrowLine => ('─', '-'),
+            Symbol::ArrowheadRight => ('▶', '>'),
+            Symbol::ArrowheadLeft => ('◀', '<'),
             Symbol::ToSelf => ('↺', '@'),
 
             // A message that does not simply arrive.
@@ -65,34 +65,34 @@ impl Symbol {
             Symbol::InFlightRight => ('▷', '>'),
             Symbol::InFlightLeft => ('◁', '<'),
             Symbol::Waiting => ('‖', '='),
-            Symbol::Wall => ('┃', '#'),
+            Symbol::PartitionWall => ('┃', '#'),
 
             // Events at one node, and the lane of a node that is down.
-            Symbol::Client => ('◆', 'c'),
+            Symbol::ClientRequest => ('◆', 'c'),
             Symbol::Timer => ('◷', 't'),
             Symbol::Crash => ('⊗', 'K'),
             Symbol::Down => ('┆', ':'),
             Symbol::Restart => ('⊕', 'R'),
-            Symbol::Other => ('■', '#'),
+            Symbol::OtherNodeEvent => ('■', '#'),
 
             // Rows that concern all nodes.
-            Symbol::Cluster => ('═', '='),
+            Symbol::ClusterEvent => ('═', '='),
             Symbol::Heartbeats => ('≈', '%'),
         };
         if ascii { plain } else { unicode }
     }
 
     /// The catalog key of its entry in the legend.
-    pub fn meaning(self) -> Option<&'static str> {
+    pub fn legend_key(self) -> Option<&'static str> {
         Some(match self {
-            Symbol::SentEarlier => "sequence.legend-sent-earlier",
+            Symbol::TailSentEarlier => "sequence.legend-sent-earlier",
             Symbol::Refused => "sequence.legend-refused",
             Symbol::ToSelf => "sequence.legend-to-self",
             Symbol::Dropped => "sequence.legend-dropped",
             Symbol::Delayed => "sequence.legend-delayed",
             Symbol::Duplicated => "sequence.legend-duplicated",
             Symbol::InFlight => "sequence.legend-in-flight",
-            Symbol::Client => "sequence.legend-client",
+            Symbol::ClientRequest => "sequence.legend-client",
             Symbol::Timer => "sequence.legend-timer",
             Symbol::Crash => "sequence.legend-crash",
             Symbol::Down => "sequence.legend-down",
@@ -113,18 +113,18 @@ struct ArrowStyle {
 impl ArrowStyle {
     fn of(arrow: Arrow) -> ArrowStyle {
         let points_right = arrow.to.index() > arrow.from.index();
-        let head = if points_right { Symbol::Right } else { Symbol::Left };
+        let head = if points_right { Symbol::ArrowheadRight } else { Symbol::ArrowheadLeft };
         let hollow_head = if points_right { Symbol::InFlightRight } else { Symbol::InFlightLeft };
 
         let (line, tip) = match arrow.fate {
-            Fate::Delivered => (Symbol::Line, head),
-            Fate::Late => (Symbol::Delayed, head),
+            Fate::Delivered => (Symbol::ArrowLine, head),
+            Fate::DeliveredLate => (Symbol::Delayed, head),
             Fate::InFlight => (Symbol::InFlight, hollow_head),
-            Fate::Dropped => (Symbol::Line, Symbol::Dropped),
+            Fate::Dropped => (Symbol::ArrowLine, Symbol::Dropped),
             Fate::Delayed | Fate::Released => (Symbol::Delayed, Symbol::Delayed),
-            Fate::Duplicated => (Symbol::Line, Symbol::Duplicated),
+            Fate::Duplicated => (Symbol::ArrowLine, Symbol::Duplicated),
         };
-        let reaches_receiver = matches!(arrow.fate, Fate::Delivered | Fate::Late | Fate::InFlight);
+        let reaches_receiver = matches!(arrow.fate, Fate::Delivered | Fate::DeliveredLate | Fate::InFlight);
         ArrowStyle { line, tip, reaches_receiver }
     }
 }
@@ -134,45 +134,47 @@ impl ArrowStyle {
 pub(crate) struct Lanes {
     pub count: usize,
     /// The columns from one lane to the next.
-    pub pitch: usize,
+    pub columns_per_lane: usize,
 }
 
 impl Lanes {
     /// The least pitch at which an arrow has a tail, a line and a head.
-    pub const MIN_PITCH: usize = 3;
+    pub const MIN_COLUMNS_PER_LANE: usize = 3;
 
     /// Lanes as far apart as is easy to read.
-    pub fn roomy(count: usize) -> Lanes {
-        Lanes { count, pitch: (32 / count.max(1)).clamp(4, 10) }
+    pub fn widely_spaced(count: usize) -> Lanes {
+        Lanes { count, columns_per_lane: (32 / count.max(1)).clamp(4, 10) }
     }
 
     /// The columns from the first lane to the last, inclusive.
     pub fn width(self) -> usize {
-        self.count.saturating_sub(1) * self.pitch + 1
+        self.count.saturating_sub(1) * self.columns_per_lane + 1
     }
 
     fn column(self, node: NodeId) -> usize {
-        node.index() * self.pitch
+        node.index() * self.columns_per_lane
     }
 
     /// The lanes of a row without its event.
-    pub fn background(self, row: &Row) -> Vec<Symbol> {
+    pub fn empty_row(self, row: &Row) -> Vec<Symbol> {
         let mut cells = vec![Symbol::Blank; self.width()];
-        let lane = if row.mark == Mark::Heartbeats { Symbol::Heartbeats } else { Symbol::Lane };
+        let lane = if row.event == RowEvent::IdleHeartbeats { Symbol::Heartbeats } else { Symbol::Lane };
         for node in NodeId::all(self.count as u8) {
-            cells[self.column(node)] = if row.down.contains(node) { Symbol::Down } else { lane };
+            cells[self.column(node)] = if row.down_nodes.contains(node) { Symbol::Down } else { lane };
         }
         cells
     }
 
     /// One symbol for each column.
     pub fn draw(self, row: &Row) -> Vec<Symbol> {
-        let mut cells = self.background(row);
-        match row.mark {
-            Mark::Message(arrow) => self.draw_arrow(&mut cells, arrow, row.down.contains(arrow.from)),
-            Mark::Node(node, event) => cells[self.column(node)] = node_symbol(event),
-            Mark::Cluster => cells.fill(Symbol::Cluster),
-            Mark::Heartbeats => {}
+        let mut cells = self.empty_row(row);
+        match row.event {
+            RowEvent::Message(arrow) => {
+                self.draw_arrow(&mut cells, arrow, row.down_nodes.contains(arrow.from))
+            }
+            RowEvent::Node(node, event) => cells[self.column(node)] = node_symbol(event),
+            RowEvent::ClusterWide => cells.fill(Symbol::ClusterEvent),
+            RowEvent::IdleHeartbeats => {}
         }
         cells
     }
@@ -182,7 +184,7 @@ impl Lanes {
         let to = self.column(arrow.to);
         if from == to {
             cells[from] = match arrow.fate {
-                Fate::Delivered | Fate::Late | Fate::InFlight => Symbol::ToSelf,
+                Fate::Delivered | Fate::DeliveredLate | Fate::InFlight => Symbol::ToSelf,
                 Fate::Dropped => Symbol::Dropped,
                 Fate::Delayed | Fate::Released => Symbol::Delayed,
                 Fate::Duplicated => Symbol::Duplicated,
@@ -191,7 +193,7 @@ impl Lanes {
         }
 
         let style = ArrowStyle::of(arrow);
-        let shortfall = if style.reaches_receiver { 1 } else { (self.pitch * 2 / 5).max(1) };
+        let shortfall = if style.reaches_receiver { 1 } else { (self.columns_per_lane * 2 / 5).max(1) };
         let tip = if to > from { to - shortfall } else { to + shortfall };
         for cell in cells.iter_mut().take(from.max(tip)).skip(from.min(tip) + 1) {
             *cell = style.line;
@@ -200,7 +202,7 @@ impl Lanes {
 
         // A dot on its lane would suggest that a crashed node is sending.
         if !is_sender_down {
-            cells[from] = Symbol::Sender;
+            cells[from] = Symbol::ArrowTail;
         }
     }
 
@@ -216,7 +218,7 @@ impl Lanes {
 
         let mut entries = Vec::new();
         for symbol in symbols {
-            if let Some(key) = symbol.meaning() {
+            if let Some(key) = symbol.legend_key() {
                 entries.push(format!("{} {}", symbol.character(ascii), catalog.get(key)));
             }
         }
@@ -227,10 +229,10 @@ impl Lanes {
 /// The mark of an event on the lane of its node.
 pub(crate) fn node_symbol(event: NodeEvent) -> Symbol {
     match event {
-        NodeEvent::Client => Symbol::Client,
+        NodeEvent::Client => Symbol::ClientRequest,
         NodeEvent::Timer => Symbol::Timer,
         NodeEvent::Crash => Symbol::Crash,
         NodeEvent::Restart => Symbol::Restart,
-        NodeEvent::Other => Symbol::Other,
+        NodeEvent::Other => Symbol::OtherNodeEvent,
     }
 }

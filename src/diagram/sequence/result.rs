@@ -3,9 +3,9 @@
 //! A [`StepDescription`] lists what a node did in one step, as *statements* such as "n2 grants its vote". This module
 //! joins them, and adds whether the step has chosen a value or violated a guarantee.
 
-use super::outline::Span;
+use super::outline::StepRange;
 use crate::explain::step::event;
-use crate::explain::step::{Form, Sentence, StepDescription, Weight};
+use crate::explain::step::{Sentence, SentenceLength, StepDescription, Weight};
 use crate::i18n::MessageCatalog;
 use crate::model::overview::Tone;
 use crate::model::{AnyInFlight, Datum, Event, Facts, NodeSet, UiText};
@@ -17,16 +17,21 @@ const LEADING_CLAUSES: usize = 3;
 const TRAILING_CLAUSES: usize = 2;
 
 /// The result of a step in a cluster with this many voters.
-pub(crate) fn of(description: &StepDescription, voters: u8, form: Form, catalog: &MessageCatalog) -> String {
+pub(crate) fn step_result_text(
+    description: &StepDescription,
+    voters: u8,
+    form: SentenceLength,
+    catalog: &MessageCatalog,
+) -> String {
     let mut text =
         describe_event(description, catalog).unwrap_or_else(|| describe_actions(description, form, catalog));
 
-    if let Some(count) = description.acceptances {
+    if let Some(count) = description.acceptor_count {
         let counted = UiText::plain("sequence.counted").with("text", text).with("count", count);
         text = catalog.format(&counted.with("all", usize::from(voters)));
     }
-    if let Some(chosen) = &description.chosen {
-        let key = if chosen.is_known { "result.chosen" } else { "result.chosen-unknown" };
+    if let Some(chosen) = &description.newly_chosen {
+        let key = if chosen.is_learned { "result.chosen" } else { "result.chosen-unknown" };
         let news = chosen.statement.outcome(form).text.reworded(key);
         text = catalog.format(&news.with("text", text));
     }
@@ -34,8 +39,9 @@ pub(crate) fn of(description: &StepDescription, voters: u8, form: Form, catalog:
     // Violations come first, because a narrow column loses the end of the text.
     let violations = &description.step.violations;
     if !violations.is_empty() {
-        let names =
-            Datum::List(violations.iter().map(|violation| event::guarantee(violation).into()).collect());
+        let names = Datum::List(
+            violations.iter().map(|violation| event::guarantee_name_key(violation).into()).collect(),
+        );
         let violated = UiText::plain("sequence.violated").with("names", names);
         text = catalog.format(&violated.with("text", text));
     }
@@ -44,9 +50,9 @@ pub(crate) fn of(description: &StepDescription, voters: u8, form: Form, catalog:
 
 /// Whether a step is good or bad news.
 pub(super) fn tone(description: &StepDescription) -> Tone {
-    if !description.step.violations.is_empty() || description.main().weight == Weight::Bug {
+    if !description.step.violations.is_empty() || description.main_statement().weight == Weight::Bug {
         Tone::Bad
-    } else if description.chosen.is_some() || !description.step.acknowledged.is_empty() {
+    } else if description.newly_chosen.is_some() || !description.step.acknowledged.is_empty() {
         Tone::Good
     } else {
         Tone::Neutral
@@ -79,11 +85,11 @@ fn describe_event(description: &StepDescription, catalog: &MessageCatalog) -> Op
 }
 
 /// What the node did, in order.
-fn describe_actions(description: &StepDescription, form: Form, catalog: &MessageCatalog) -> String {
+fn describe_actions(description: &StepDescription, form: SentenceLength, catalog: &MessageCatalog) -> String {
     let mut clauses: Vec<Sentence> =
         description.statements().iter().map(|statement| statement.outcome(form)).collect();
     clauses.dedup_by(|next, previous| next.says_the_same(previous));
-    if !description.replies.is_empty() {
+    if !description.acknowledged_commands.is_empty() {
         let replies = UiText::plain("sequence.replies").with("node", description.step.node);
         clauses.push(Sentence::clause_of(replies, Weight::Success));
     }
@@ -110,12 +116,12 @@ struct Line<'a> {
 
 impl<'a> Line<'a> {
     fn new(first: &Sentence, catalog: &'a MessageCatalog) -> Line<'a> {
-        Line { text: first.clause(catalog), is_about_node: first.predicate(catalog).is_some(), catalog }
+        Line { text: first.clause(catalog), is_about_node: first.without_subject(catalog).is_some(), catalog }
     }
 
     fn push_all(&mut self, clauses: &[Sentence]) {
         for clause in clauses {
-            let predicate = clause.predicate(self.catalog);
+            let predicate = clause.without_subject(self.catalog);
             let is_about_node = predicate.is_some();
             match predicate {
                 Some(predicate) if self.is_about_node => self.append("sequence.and", predicate),
@@ -138,7 +144,7 @@ impl<'a> Line<'a> {
 }
 
 /// Says that a folded row changes nothing, and which nodes its messages did not reach.
-pub(super) fn of_fold(span: Span, timeline: &Timeline<'_>, catalog: &MessageCatalog) -> String {
+pub(super) fn of_fold(span: StepRange, timeline: &Timeline<'_>, catalog: &MessageCatalog) -> String {
     let mut unreached = NodeSet::default();
     for moment in (span.first..=span.last).filter_map(|step| timeline.moment(step)) {
         if let (Event::Drop(_), Some(route)) = (&moment.event, moment.summary.route) {

@@ -3,8 +3,8 @@
 //! Time runs downward. An arrow slants from the row that sent its message to the row in which the message arrives or
 //! is dropped. Its label is beside its head: a row has only one head, so labels cannot overlap.
 
-use super::{Arrow, Fate, Mark, NodeEvent, Row, Sequence};
-use crate::diagram::export::canvas::{self, Anchor, Canvas, Point, SOLID, text_width};
+use super::{Arrow, Fate, NodeEvent, Row, RowEvent, Sequence};
+use crate::diagram::export::canvas::{self, Anchor, Canvas, Point, SOLID_LINE, text_width};
 use crate::diagram::hue;
 use crate::i18n::MessageCatalog;
 use crate::model::overview::Tone;
@@ -73,19 +73,24 @@ impl Sequence {
 
         for index in (0..self.rows.len()).step_by(2) {
             let top = row_middle(index) - ROW_HEIGHT / 2.0;
-            canvas.rectangle((0.0, top), (width, ROW_HEIGHT), canvas::STRIPE, "none");
+            canvas.rectangle((0.0, top), (width, ROW_HEIGHT), canvas::STRIPE_COLOR, "none");
         }
 
         let heading_y = HEADER_HEIGHT / 2.0;
-        canvas.text((layout.numbers_end, heading_y), Anchor::End, catalog.get("sequence.step"), canvas::DIM);
+        canvas.text(
+            (layout.numbers_end, heading_y),
+            Anchor::End,
+            catalog.get("sequence.step"),
+            canvas::DIM_COLOR,
+        );
         canvas.text(
             (layout.results_start, heading_y),
             Anchor::Start,
             catalog.get("sequence.result"),
-            canvas::DIM,
+            canvas::DIM_COLOR,
         );
-        for (node, name) in NodeId::all(self.names.len() as u8).zip(&self.names) {
-            let is_down: Vec<bool> = self.rows.iter().map(|row| row.down.contains(node)).collect();
+        for (node, name) in NodeId::all(self.lane_names.len() as u8).zip(&self.lane_names) {
+            let is_down: Vec<bool> = self.rows.iter().map(|row| row.down_nodes.contains(node)).collect();
             draw_lane(&mut canvas, layout.lane_x(node), name, &is_down, ROW_HEIGHT);
         }
 
@@ -108,11 +113,11 @@ fn row_middle(index: usize) -> f32 {
 
 /// The lane that a row's label is next to, and the side of it. A message's label is beyond the head of its arrow.
 fn label_position(row: &Row) -> (NodeId, Side) {
-    match row.mark {
-        Mark::Message(arrow) if arrow.to > arrow.from => (arrow.to, Side::Right),
-        Mark::Message(arrow) => (arrow.to, Side::Left),
-        Mark::Node(node, _) => (node, Side::Left),
-        Mark::Cluster | Mark::Heartbeats => (NodeId::default(), Side::Left),
+    match row.event {
+        RowEvent::Message(arrow) if arrow.to > arrow.from => (arrow.to, Side::Right),
+        RowEvent::Message(arrow) => (arrow.to, Side::Left),
+        RowEvent::Node(node, _) => (node, Side::Left),
+        RowEvent::ClusterWide | RowEvent::IdleHeartbeats => (NodeId::default(), Side::Left),
     }
 }
 
@@ -123,14 +128,14 @@ fn label_reach(row: &Row) -> f32 {
 
 fn result_color(row: &Row) -> &'static str {
     let has_happened = row.steps.is_some();
-    if has_happened { tone_color(row.tone) } else { canvas::DIM }
+    if has_happened { tone_color(row.tone) } else { canvas::DIM_COLOR }
 }
 
 pub(crate) fn tone_color(tone: Tone) -> &'static str {
     match tone {
-        Tone::Bad => canvas::BAD,
-        Tone::Good => canvas::GOOD,
-        _ => canvas::TEXT,
+        Tone::Bad => canvas::BAD_COLOR,
+        Tone::Good => canvas::GOOD_COLOR,
+        _ => canvas::TEXT_COLOR,
     }
 }
 
@@ -138,7 +143,7 @@ pub(crate) fn tone_color(tone: Tone) -> &'static str {
 fn arrow_ends(rows: &[Row]) -> BTreeMap<MessageId, Vec<ArrowEnd>> {
     let mut ends: BTreeMap<MessageId, Vec<ArrowEnd>> = BTreeMap::new();
     for (index, row) in rows.iter().enumerate() {
-        if let Mark::Message(arrow) = row.mark
+        if let RowEvent::Message(arrow) = row.event
             && is_end(arrow.fate)
         {
             ends.entry(arrow.id).or_default().push(ArrowEnd { row: index, arrow });
@@ -149,18 +154,18 @@ fn arrow_ends(rows: &[Row]) -> BTreeMap<MessageId, Vec<ArrowEnd>> {
 
 impl<'a> Layout<'a> {
     fn new(sequence: &'a Sequence, catalog: &MessageCatalog) -> Layout<'a> {
-        let Sequence { names, rows } = sequence;
-        let number_widths = rows.iter().map(|row| text_width(&row.number()));
+        let Sequence { lane_names, rows } = sequence;
+        let number_widths = rows.iter().map(|row| text_width(&row.step_label()));
         let numbers_end = MARGIN + number_widths.fold(text_width(catalog.get("sequence.step")), f32::max);
 
         // The lanes are as far apart as the labels need, within limits, and always far enough for the names.
-        let name_width = names.iter().map(|name| text_width(name) + 2.0 * MARGIN).fold(0.0, f32::max);
+        let name_width = lane_names.iter().map(|name| text_width(name) + 2.0 * MARGIN).fold(0.0, f32::max);
         let pitch_for_labels = rows.iter().map(label_reach).fold(MIN_PITCH, f32::max);
-        let max_pitch = if names.len() > MAX_WIDE_LANES { MIN_PITCH } else { MAX_PITCH };
+        let max_pitch = if lane_names.len() > MAX_WIDE_LANES { MIN_PITCH } else { MAX_PITCH };
         let pitch = pitch_for_labels.min(max_pitch).max(name_width + MARGIN);
 
         // Find how far the names and labels reach to the left and to the right of the first lane.
-        let last_lane = pitch * (names.len() - 1) as f32;
+        let last_lane = pitch * (lane_names.len() - 1) as f32;
         let mut left_reach = name_width / 2.0;
         let mut right_reach = last_lane + name_width / 2.0;
         for row in rows {
@@ -189,11 +194,11 @@ impl<'a> Layout<'a> {
         let y = row_middle(index);
         let across_lanes = [(self.first_lane - LABEL_GAP / 2.0, y), (self.results_start - MARGIN, y)];
 
-        match row.mark {
-            Mark::Message(arrow) => return self.draw_message(canvas, index, arrow),
-            Mark::Node(_, event) => draw_node_event(canvas, (x, y), event, canvas::ink(row.hue)),
-            Mark::Cluster => canvas.line(&across_lanes, canvas::TEXT, DASHED),
-            Mark::Heartbeats => canvas.line(&across_lanes, canvas::LANE, DOTTED),
+        match row.event {
+            RowEvent::Message(arrow) => return self.draw_message(canvas, index, arrow),
+            RowEvent::Node(_, event) => draw_node_event(canvas, (x, y), event, canvas::line_color(row.hue)),
+            RowEvent::ClusterWide => canvas.line(&across_lanes, canvas::TEXT_COLOR, DASHED),
+            RowEvent::IdleHeartbeats => canvas.line(&across_lanes, canvas::LANE_COLOR, DOTTED),
         }
         x
     }
@@ -207,22 +212,22 @@ impl<'a> Layout<'a> {
             (_, Side::Right) => (mark_x + LABEL_GAP, Anchor::Start),
         };
 
-        canvas.text((self.numbers_end, y), Anchor::End, &row.number(), canvas::DIM);
-        canvas.label((label_x, y), anchor, &row.label, canvas::ink(row.hue));
+        canvas.text((self.numbers_end, y), Anchor::End, &row.step_label(), canvas::DIM_COLOR);
+        canvas.outlined_text((label_x, y), anchor, &row.label, canvas::line_color(row.hue));
         canvas.text((self.results_start, y), Anchor::Start, &row.result, result_color(row));
     }
 
     /// Draws an arrow, or a mark on the arrow that a later row draws. Returns the x of the head or the mark.
     fn draw_message(&self, canvas: &mut Canvas, index: usize, arrow: Arrow) -> f32 {
-        let color = canvas::ink(self.rows[index].hue);
+        let color = canvas::line_color(self.rows[index].hue);
         let y = row_middle(index);
         let end = self.end_of(index, arrow);
         let path = self.path(end);
 
         if end.row == index {
             match arrow.fate {
-                Fate::Delivered | Fate::Dropped => canvas.line(&path, color, SOLID),
-                Fate::InFlight => canvas.line(&path, canvas::LANE, DOTTED),
+                Fate::Delivered | Fate::Dropped => canvas.line(&path, color, SOLID_LINE),
+                Fate::InFlight => canvas.line(&path, canvas::LANE_COLOR, DOTTED),
                 _ => canvas.line(&path, color, DASHED),
             }
         }
@@ -233,11 +238,11 @@ impl<'a> Layout<'a> {
         let is_loop = arrow.from == arrow.to;
         let x_in_row = if is_loop { tail_x } else { x_at(&path, y) };
         match arrow.fate {
-            Fate::Delivered | Fate::Late => canvas.arrowhead(tail, head, color, color),
-            Fate::InFlight => canvas.arrowhead(tail, head, canvas::PAPER, color),
-            Fate::Dropped => canvas.cross(head, 5.0, canvas::BAD),
+            Fate::Delivered | Fate::DeliveredLate => canvas.arrowhead(tail, head, color, color),
+            Fate::InFlight => canvas.arrowhead(tail, head, canvas::BACKGROUND_COLOR, color),
+            Fate::Dropped => canvas.cross(head, 5.0, canvas::BAD_COLOR),
             Fate::Delayed | Fate::Released | Fate::Duplicated => {
-                canvas.circle((x_in_row, y), 4.0, canvas::PAPER, color);
+                canvas.circle((x_in_row, y), 4.0, canvas::BACKGROUND_COLOR, color);
             }
         }
         if is_end(arrow.fate) && !is_loop { head_x } else { x_in_row }
@@ -251,8 +256,9 @@ impl<'a> Layout<'a> {
 
     /// The point at which a message was sent. One from before the first row enters at the top.
     fn start_of(&self, arrow: Arrow) -> Point {
-        let row = self.rows.partition_point(|row| row.steps.is_some_and(|steps| steps.last < arrow.sent));
-        let is_shown = self.rows[row].steps.is_some_and(|steps| steps.first <= arrow.sent);
+        let row =
+            self.rows.partition_point(|row| row.steps.is_some_and(|steps| steps.last < arrow.sent_step));
+        let is_shown = self.rows[row].steps.is_some_and(|steps| steps.first <= arrow.sent_step);
         (self.lane_x(arrow.from), if is_shown { row_middle(row) } else { HEADER_HEIGHT })
     }
 
@@ -261,7 +267,7 @@ impl<'a> Layout<'a> {
         let start @ (start_x, start_y) = self.start_of(arrow);
         let receiver_x = self.lane_x(arrow.to);
         let end_y = row_middle(row);
-        let arrives = matches!(arrow.fate, Fate::Delivered | Fate::Late);
+        let arrives = matches!(arrow.fate, Fate::Delivered | Fate::DeliveredLate);
 
         if arrow.from == arrow.to {
             let loop_x = receiver_x - LOOP_WIDTH;
@@ -287,15 +293,20 @@ pub(crate) fn draw_lane(canvas: &mut Canvas, x: f32, name: &str, is_down: &[bool
         next_row += stretch.len();
         let is_last = next_row == is_down.len();
         let bottom = HEADER_HEIGHT + row_height * (next_row as f32 + if is_last { 0.0 } else { 0.5 });
-        let dashes = if stretch[0] { DOTTED } else { SOLID };
-        canvas.line(&[(x, top), (x, bottom)], canvas::LANE, dashes);
+        let dashes = if stretch[0] { DOTTED } else { SOLID_LINE };
+        canvas.line(&[(x, top), (x, bottom)], canvas::LANE_COLOR, dashes);
         top = bottom;
     }
 
     let half_width = text_width(name) / 2.0 + MARGIN;
     let size = (2.0 * half_width, HEADER_HEIGHT - 2.0 * NAME_MARGIN);
-    canvas.rectangle((x - half_width, NAME_MARGIN), size, canvas::pale(hue::NONE), canvas::LANE);
-    canvas.text((x, HEADER_HEIGHT / 2.0), Anchor::Middle, name, canvas::TEXT);
+    canvas.rectangle(
+        (x - half_width, NAME_MARGIN),
+        size,
+        canvas::background_color(hue::NONE),
+        canvas::LANE_COLOR,
+    );
+    canvas.text((x, HEADER_HEIGHT / 2.0), Anchor::Middle, name, canvas::TEXT_COLOR);
 }
 
 /// A parabola that bends upward. A straight line across a lane could run through the head of a shorter arrow, as if
@@ -332,14 +343,14 @@ pub(crate) fn draw_node_event(canvas: &mut Canvas, (x, y): Point, event: NodeEve
             canvas.polygon(&[(x, y - 7.0), (x + 7.0, y), (x, y + 7.0), (x - 7.0, y)], color, color);
         }
         NodeEvent::Timer => {
-            canvas.circle((x, y), 7.0, canvas::PAPER, color);
-            canvas.line(&[(x, y - 5.0), (x, y), (x + 4.0, y)], color, SOLID);
+            canvas.circle((x, y), 7.0, canvas::BACKGROUND_COLOR, color);
+            canvas.line(&[(x, y - 5.0), (x, y), (x + 4.0, y)], color, SOLID_LINE);
         }
         NodeEvent::Crash => {
-            canvas.circle((x, y), 8.0, canvas::PAPER, canvas::BAD);
-            canvas.cross((x, y), 5.0, canvas::BAD);
+            canvas.circle((x, y), 8.0, canvas::BACKGROUND_COLOR, canvas::BAD_COLOR);
+            canvas.cross((x, y), 5.0, canvas::BAD_COLOR);
         }
-        NodeEvent::Restart => canvas.circle((x, y), 6.0, canvas::GOOD, canvas::GOOD),
+        NodeEvent::Restart => canvas.circle((x, y), 6.0, canvas::GOOD_COLOR, canvas::GOOD_COLOR),
         NodeEvent::Other => canvas.rectangle((x - 5.0, y - 5.0), (10.0, 10.0), color, color),
     }
 }

@@ -47,12 +47,12 @@ impl Sequence {
 
     /// Like [`Self::text`], with the results wrapped to the width of a terminal.
     pub fn wrapped_text(&self, columns: Option<usize>, ascii: bool, catalog: &MessageCatalog) -> String {
-        let name_width = self.names.iter().map(|name| width(name)).max().unwrap_or(0);
-        let mut lanes = Lanes::roomy(self.names.len());
+        let name_width = self.lane_names.iter().map(|name| width(name)).max().unwrap_or(0);
+        let mut lanes = Lanes::widely_spaced(self.lane_names.len());
         if columns.is_some_and(|columns| columns < ROOMY_COLUMNS) {
-            lanes.pitch = lanes.pitch.min(NARROW_PITCH);
+            lanes.columns_per_lane = lanes.columns_per_lane.min(NARROW_PITCH);
         }
-        lanes.pitch = lanes.pitch.max(name_width + 1);
+        lanes.columns_per_lane = lanes.columns_per_lane.max(name_width + 1);
 
         let table = self.table(lanes, ascii, catalog);
         let number_width = column_width(&table, |line| &line.number);
@@ -88,7 +88,7 @@ impl Sequence {
 
     /// The headings, and a line for each row.
     fn table(&self, lanes: Lanes, ascii: bool, catalog: &MessageCatalog) -> Vec<TableLine> {
-        let names: String = self.names.iter().map(|name| padded(name, lanes.pitch)).collect();
+        let names: String = self.lane_names.iter().map(|name| padded(name, lanes.columns_per_lane)).collect();
         let mut table = vec![TableLine {
             number: spell(catalog.get("sequence.step"), ascii),
             lanes: spell(names.trim_end(), ascii),
@@ -99,9 +99,9 @@ impl Sequence {
 
         for row in &self.rows {
             table.push(TableLine {
-                number: spell(&row.number(), ascii),
+                number: spell(&row.step_label(), ascii),
                 lanes: characters(&lanes.draw(row), ascii),
-                lanes_below: characters(&lanes.background(row), ascii),
+                lanes_below: characters(&lanes.empty_row(row), ascii),
                 label: spell(&row.label, ascii),
                 result: spell(&row.result, ascii),
             });

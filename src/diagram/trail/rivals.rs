@@ -60,17 +60,17 @@ impl Elections {
     }
 
     /// Marks the rows of rivals as of a step. A row that was described earlier may have gained a rival, or lost one.
-    pub fn mark_rows(&self, rows: &mut [Arc<TrailRow>], step: u64) {
+    pub fn mark_rival_rows(&self, rows: &mut [Arc<TrailRow>], step: u64) {
         for row in rows {
             let rival = self.rival(row.candidacy, step);
-            if row.rival != rival {
-                Arc::make_mut(row).rival = rival;
+            if row.rival_candidate != rival {
+                Arc::make_mut(row).rival_candidate = rival;
             }
         }
     }
 
     /// Marks the rivals' cards and trackers, and the votes for them.
-    pub fn mark_overview(&self, overview: &mut Overview, step: u64) {
+    pub fn mark_rivals_in_overview(&self, overview: &mut Overview, step: u64) {
         for row in &mut overview.table.rows {
             for line in &mut row.card_lines {
                 line.rival_status = self.rival(line.vote, step);
@@ -91,7 +91,7 @@ impl Elections {
     }
 
     /// The messages in flight that belong to the election of a rival.
-    pub fn rivals_in_flight(&self, facts: &Facts) -> BTreeMap<MessageId, RivalStatus> {
+    pub fn rival_messages_in_flight(&self, facts: &Facts) -> BTreeMap<MessageId, RivalStatus> {
         let messages = facts.messages.iter().map(|flight| &*flight.message);
         messages
             .filter_map(|message| Some((message.id(), self.rival(classify::candidacy(message), facts.step)?)))

@@ -34,12 +34,12 @@ pub struct Request {
     /// The command of a write, or the key of a read.
     pub command: Command,
     /// When the client first sent it.
-    pub sent: u64,
+    pub first_sent_ms: u64,
     /// The node of each attempt.
-    pub tried: Vec<NodeId>,
+    pub tried_nodes: Vec<NodeId>,
     pub reply: Option<Reply>,
     /// Whether it is a confirmed write that was lost, or a stale read.
-    pub is_wrong: bool,
+    pub is_lost_or_stale: bool,
     /// The moment of the run just after the first attempt arrived.
     pub(super) moment: MomentId,
     /// Its number in the cluster's history of requests, once it has reached a running node.
@@ -51,25 +51,25 @@ pub struct Request {
 pub struct Reply {
     pub from: NodeId,
     /// When the client received it.
-    pub at: u64,
+    pub received_ms: u64,
 }
 
 impl Reply {
     /// When the node sent it.
     pub(super) fn sent(self) -> u64 {
-        self.at - DISTANCE_MS
+        self.received_ms - DISTANCE_MS
     }
 }
 
 impl Request {
     /// When the first attempt arrived. This is its place on the time axis.
-    pub fn time(&self) -> u64 {
-        self.sent + DISTANCE_MS
+    pub fn first_arrival_ms(&self) -> u64 {
+        self.first_sent_ms + DISTANCE_MS
     }
 
     /// The time until the reply, including all retries.
     pub fn latency(&self) -> Option<u64> {
-        self.reply.map(|reply| reply.at - self.sent)
+        self.reply.map(|reply| reply.received_ms - self.first_sent_ms)
     }
 
     /// Copies the reply from the cluster's history, if a node has sent one.
@@ -79,9 +79,9 @@ impl Request {
         };
         let Some(reply) = known.reply() else { return };
 
-        self.reply = Some(Reply { from: known.node, at: reply.received_at.time + DISTANCE_MS });
+        self.reply = Some(Reply { from: known.node, received_ms: reply.received_at.time + DISTANCE_MS });
         // The reader only asks for keys whose write was confirmed before.
-        self.is_wrong = self.kind == Kind::Read && *reply.value() == Datum::Nothing;
+        self.is_lost_or_stale = self.kind == Kind::Read && *reply.value() == Datum::Nothing;
     }
 }
 
@@ -187,12 +187,12 @@ impl Clients {
         self.planned += 1;
     }
 
-    pub fn next_time(&self) -> Option<u64> {
+    pub fn next_action_ms(&self) -> Option<u64> {
         self.agenda.first_key_value().map(|((time, _), _)| *time)
     }
 
     /// Performs the next task. The session's clock must have reached its time.
-    pub fn act(&mut self, session: &mut Session) {
+    pub fn perform_next(&mut self, session: &mut Session) {
         let Some(((now, _), task)) = self.agenda.pop_first() else { return };
         match task {
             Task::Begin(kind) => {
@@ -223,7 +223,7 @@ impl Clients {
     fn time_out(&mut self, index: usize, node: NodeId, now: u64, session: &Session) {
         let request = &mut self.requests[index];
         request.collect_reply(session);
-        let is_waiting = request.reply.is_none_or(|reply| reply.at > now);
+        let is_waiting = request.reply.is_none_or(|reply| reply.received_ms > now);
 
         if is_waiting && request.has_timed_out {
             self.stalled.push((index, now - TIMEOUT_MS));
@@ -269,14 +269,14 @@ impl Clients {
             }
         };
 
-        let tried = Vec::new();
+        let tried_nodes = Vec::new();
         self.requests.push(Request {
             kind,
             command,
-            sent: now,
-            tried,
+            first_sent_ms: now,
+            tried_nodes,
             reply: None,
-            is_wrong: false,
+            is_lost_or_stale: false,
             moment: 0,
             number: None,
             has_timed_out: false,
@@ -288,7 +288,7 @@ impl Clients {
     fn last_answered(&mut self, kind: Kind, now: u64, session: &Session) -> Option<(u64, &Request)> {
         self.collect_replies(session);
         let own = self.requests.iter().filter(|request| request.kind == kind);
-        let answered = own.filter_map(|request| Some((request.reply?.at, request)));
+        let answered = own.filter_map(|request| Some((request.reply?.received_ms, request)));
         answered.filter(|(at, _)| *at < now).max_by_key(|(at, _)| *at)
     }
 
@@ -316,10 +316,10 @@ impl Clients {
             // The node is down.
             Err(_) => Some(Refusal { leader: None }),
         };
-        if request.tried.is_empty() {
+        if request.tried_nodes.is_empty() {
             request.moment = session.history().cursor();
         }
-        request.tried.push(node);
+        request.tried_nodes.push(node);
 
         if let Some(Refusal { leader }) = refusal {
             return self.plan(now + DISTANCE_MS, Task::Refused { request: index, node, leader });

@@ -149,7 +149,7 @@ impl Design {
     }
 
     /// The values that are offered for a setting.
-    pub fn values(&self, setting: Setting) -> Vec<String> {
+    pub fn offered_values(&self, setting: Setting) -> Vec<String> {
         let words: &[&str] = match setting {
             Setting::Nodes => return (self.min_nodes..=MAX_NODES).map(|count| count.to_string()).collect(),
             Setting::Sites => &PLACEMENTS,
@@ -163,7 +163,7 @@ impl Design {
     pub fn get(&self, setting: Setting) -> String {
         match setting {
             Setting::Nodes => self.nodes().to_string(),
-            Setting::Sites => self.sites.sizes(),
+            Setting::Sites => self.sites.sizes_text(),
             Setting::ReadMode => self.read_mode.map_or("", ReadMode::name).into(),
             Setting::Option(option) if option.accepts_range && self.is_default(option) => {
                 DEFAULT_TIMEOUTS.into()
@@ -179,7 +179,7 @@ impl Design {
     /// Returns `None` if the value is not offered.
     #[must_use]
     pub fn set(&mut self, setting: Setting, value: &str) -> Option<()> {
-        if !self.values(setting).iter().any(|offered| offered == value) {
+        if !self.offered_values(setting).iter().any(|offered| offered == value) {
             return None;
         }
 
@@ -188,7 +188,7 @@ impl Design {
             Setting::Sites => {
                 self.sites = Sites::parse(value)?;
                 self.setup.config.nodes = self.sites.all_nodes().len() as u8;
-                self.setup.set("latency", &self.sites.latencies()).ok()
+                self.setup.set("latency", &self.sites.link_latencies_option()).ok()
             }
             Setting::ReadMode => {
                 self.read_mode = self.setup.profile().read_mode(value);

@@ -14,25 +14,33 @@ const NOTABLE_GAP_MS: u64 = 3 * INTERVAL_MS;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Figures {
     /// The median latency of the writes that were answered.
-    pub write: Option<u64>,
+    #[serde(rename = "write")]
+    pub median_write_ms: Option<u64>,
     /// The same for reads.
-    pub read: Option<u64>,
+    #[serde(rename = "read")]
+    pub median_read_ms: Option<u64>,
     /// The longest gap, or `None` if the run ended in a gap.
-    pub gap: Option<u64>,
+    #[serde(rename = "gap")]
+    pub longest_gap_ms: Option<u64>,
     /// The gaps that are long, or that contain a whole outage.
-    pub gaps: Vec<Span>,
+    pub gaps: Vec<TimeSpan>,
     /// The requests without a reply at the end. Without this figure, a dead cluster would look fast.
     pub unanswered: usize,
     /// The confirmed writes that no node has after the cluster was repaired and left to settle.
-    pub lost: usize,
+    #[serde(rename = "lost")]
+    pub lost_writes: usize,
     /// The reads that missed a write that was confirmed before they began.
-    pub stale: usize,
+    #[serde(rename = "stale")]
+    pub stale_reads: usize,
     /// The messages between nodes for each write before the first fault, including heartbeats.
-    pub messages: Option<u64>,
+    #[serde(rename = "messages")]
+    pub messages_per_write: Option<u64>,
     /// The period before the first fault.
-    pub before: Period,
+    #[serde(rename = "before")]
+    pub before_faults: Period,
     /// The period after each fault. Faults at the same time share one.
-    pub after: Vec<Period>,
+    #[serde(rename = "after")]
+    pub after_each_fault: Vec<Period>,
 }
 
 /// The figures from a fault until the next one.
@@ -40,10 +48,13 @@ pub struct Figures {
 pub struct Period {
     pub from: u64,
     pub until: u64,
-    pub write: Option<u64>,
-    pub stale: usize,
+    #[serde(rename = "write")]
+    pub median_write_ms: Option<u64>,
+    #[serde(rename = "stale")]
+    pub stale_reads: usize,
     /// A gap that lasts through several periods counts in each of them, with its whole length.
-    pub gap: Option<u64>,
+    #[serde(rename = "gap")]
+    pub longest_gap_ms: Option<u64>,
 }
 
 impl Figures {
@@ -54,36 +65,39 @@ impl Figures {
         healthy_messages: u64,
     ) -> Figures {
         let of_kind = |kind| record.requests.iter().filter(move |request| request.kind == kind);
-        let writes_in =
-            |period: Range<u64>| of_kind(Kind::Write).filter(move |write| period.contains(&write.time()));
+        let writes_in = |period: Range<u64>| {
+            of_kind(Kind::Write).filter(move |write| period.contains(&write.first_arrival_ms()))
+        };
         let gaps = gaps(of_kind(subject));
-        let stale_reads = || of_kind(Kind::Read).filter(|read| read.is_wrong);
+        let stale_reads = || of_kind(Kind::Read).filter(|read| read.is_lost_or_stale);
 
         let mut bounds: Vec<u64> = faults.iter().map(|fault| fault.at).chain([DURATION_MS]).collect();
         bounds.dedup();
         let period = |from: u64, until: u64| Period {
             from,
             until,
-            write: median_latency(writes_in(from..until)),
-            stale: stale_reads().filter(|read| (from..until).contains(&read.time())).count(),
-            gap: longest(gaps.iter().filter(|gap| gap.counts_in(from..until))),
+            median_write_ms: median_latency(writes_in(from..until)),
+            stale_reads: stale_reads()
+                .filter(|read| (from..until).contains(&read.first_arrival_ms()))
+                .count(),
+            longest_gap_ms: longest(gaps.iter().filter(|gap| gap.counts_in(from..until))),
         };
 
-        let is_notable = |gap: &Span| {
+        let is_notable = |gap: &TimeSpan| {
             gap.length() > NOTABLE_GAP_MS || record.outages.iter().any(|(_, outage)| gap.contains(*outage))
         };
         let healthy_writes = writes_in(0..bounds[0]).count() as u64;
         Figures {
-            write: median_latency(of_kind(Kind::Write)),
-            read: median_latency(of_kind(Kind::Read)),
-            gap: longest(gaps.iter()),
+            median_write_ms: median_latency(of_kind(Kind::Write)),
+            median_read_ms: median_latency(of_kind(Kind::Read)),
+            longest_gap_ms: longest(gaps.iter()),
             gaps: gaps.iter().copied().filter(is_notable).collect(),
             unanswered: of_kind(subject).filter(|request| request.reply.is_none()).count(),
-            lost: of_kind(Kind::Write).filter(|write| write.is_wrong).count(),
-            stale: stale_reads().count(),
-            messages: (healthy_messages + healthy_writes / 2).checked_div(healthy_writes),
-            before: period(0, bounds[0]),
-            after: bounds.array_windows().map(|&[start, end]| period(start, end)).collect(),
+            lost_writes: of_kind(Kind::Write).filter(|write| write.is_lost_or_stale).count(),
+            stale_reads: stale_reads().count(),
+            messages_per_write: (healthy_messages + healthy_writes / 2).checked_div(healthy_writes),
+            before_faults: period(0, bounds[0]),
+            after_each_fault: bounds.array_windows().map(|&[start, end]| period(start, end)).collect(),
         }
     }
 }
@@ -96,19 +110,19 @@ fn median_latency<'a>(requests: impl Iterator<Item = &'a Request>) -> Option<u64
 
 /// The time that a gap or an outage takes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub struct Span {
+pub struct TimeSpan {
     pub start: u64,
     /// `None` if the run ended first, which says nothing about what would have happened next.
     pub end: Option<u64>,
 }
 
-impl Span {
+impl TimeSpan {
     /// Its length within the run.
     pub fn length(self) -> u64 {
         self.end.unwrap_or(END_MS) - self.start
     }
 
-    fn contains(self, other: Span) -> bool {
+    fn contains(self, other: TimeSpan) -> bool {
         self.start <= other.start && other.end.unwrap_or(END_MS) <= self.end.unwrap_or(END_MS)
     }
 
@@ -137,26 +151,27 @@ impl Span {
     }
 }
 
-fn gaps<'a>(requests: impl Iterator<Item = &'a Request> + Clone) -> Vec<Span> {
-    let Some(mut start) = requests.clone().next().map(Request::time) else { return Vec::new() };
-    let mut replies: Vec<u64> = requests.clone().filter_map(|request| Some(request.reply?.at)).collect();
+fn gaps<'a>(requests: impl Iterator<Item = &'a Request> + Clone) -> Vec<TimeSpan> {
+    let Some(mut start) = requests.clone().next().map(Request::first_arrival_ms) else { return Vec::new() };
+    let mut replies: Vec<u64> =
+        requests.clone().filter_map(|request| Some(request.reply?.received_ms)).collect();
     replies.sort_unstable();
 
     let mut gaps = Vec::new();
     for &end in &replies {
-        gaps.push(Span { start, end: Some(end) });
+        gaps.push(TimeSpan { start, end: Some(end) });
         start = end;
     }
 
     // The run ends in a gap if requests are still waiting, and none was answered for a whole timeout.
     if replies.len() < requests.count() && start + TIMEOUT_MS <= END_MS {
-        gaps.push(Span { start, end: None });
+        gaps.push(TimeSpan { start, end: None });
     }
     gaps
 }
 
 /// `None` if the run ended in one of the gaps.
-fn longest<'a>(mut gaps: impl Iterator<Item = &'a Span>) -> Option<u64> {
+fn longest<'a>(mut gaps: impl Iterator<Item = &'a TimeSpan>) -> Option<u64> {
     gaps.try_fold(0, |longest, gap| Some(longest.max(gap.end? - gap.start)))
 }
 
@@ -164,32 +179,36 @@ fn longest<'a>(mut gaps: impl Iterator<Item = &'a Span>) -> Option<u64> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub(crate) enum Figure {
-    Write,
+    #[serde(rename = "write")]
+    WriteLatency,
     /// The median latency of writes before the first fault.
     WriteBeforeFault,
     /// The median latency of writes from the first fault until the second.
     WriteAfterFault,
-    Read,
-    Gap,
+    #[serde(rename = "read")]
+    ReadLatency,
+    #[serde(rename = "gap")]
+    LongestGap,
     Unanswered,
     Lost,
     Stale,
-    Messages,
+    #[serde(rename = "messages")]
+    MessagesPerWrite,
 }
 
 impl Figure {
     /// The part of the run that it covers, unless that is the whole.
     fn period(self, figures: &Figures) -> Option<&Period> {
         match self {
-            Figure::WriteBeforeFault => Some(&figures.before),
-            Figure::WriteAfterFault => figures.after.first(),
+            Figure::WriteBeforeFault => Some(&figures.before_faults),
+            Figure::WriteAfterFault => figures.after_each_fault.first(),
             _ => None,
         }
     }
 
     pub fn label(self, figures: &Figures, catalog: &MessageCatalog) -> String {
         let text = match self {
-            Figure::Write | Figure::WriteBeforeFault | Figure::WriteAfterFault => {
+            Figure::WriteLatency | Figure::WriteBeforeFault | Figure::WriteAfterFault => {
                 match self.period(figures) {
                     Some(period) => UiText::plain("tradeoffs.write-between")
                         .with("start", seconds(period.from))
@@ -197,12 +216,12 @@ impl Figure {
                     None => UiText::plain("tradeoffs.write"),
                 }
             }
-            Figure::Read => UiText::plain("tradeoffs.read"),
-            Figure::Gap => UiText::plain("tradeoffs.gap"),
+            Figure::ReadLatency => UiText::plain("tradeoffs.read"),
+            Figure::LongestGap => UiText::plain("tradeoffs.gap"),
             Figure::Unanswered => UiText::plain("tradeoffs.unanswered"),
             Figure::Lost => UiText::plain("tradeoffs.lost"),
             Figure::Stale => UiText::plain("tradeoffs.stale"),
-            Figure::Messages => UiText::plain("tradeoffs.messages"),
+            Figure::MessagesPerWrite => UiText::plain("tradeoffs.messages"),
         };
         catalog.format(&text)
     }
@@ -210,33 +229,35 @@ impl Figure {
     pub fn value(self, figures: &Figures) -> String {
         let time = |time: Option<u64>| time.map_or(ABSENT_TEXT.into(), |time| format!("{time} ms"));
         match self {
-            Figure::Write | Figure::WriteBeforeFault | Figure::WriteAfterFault => {
-                time(self.period(figures).map_or(figures.write, |period| period.write))
+            Figure::WriteLatency | Figure::WriteBeforeFault | Figure::WriteAfterFault => {
+                time(self.period(figures).map_or(figures.median_write_ms, |period| period.median_write_ms))
             }
-            Figure::Read => time(figures.read),
-            Figure::Gap => match figures.gaps.iter().map(|gap| gap.length()).max() {
-                Some(longest) if figures.gap.is_none() => format!("{longest}+ ms"),
-                _ => time(figures.gap),
+            Figure::ReadLatency => time(figures.median_read_ms),
+            Figure::LongestGap => match figures.gaps.iter().map(|gap| gap.length()).max() {
+                Some(longest) if figures.longest_gap_ms.is_none() => format!("{longest}+ ms"),
+                _ => time(figures.longest_gap_ms),
             },
             Figure::Unanswered => figures.unanswered.to_string(),
-            Figure::Lost => figures.lost.to_string(),
-            Figure::Stale => figures.stale.to_string(),
-            Figure::Messages => figures.messages.map_or(ABSENT_TEXT.into(), |count| count.to_string()),
+            Figure::Lost => figures.lost_writes.to_string(),
+            Figure::Stale => figures.stale_reads.to_string(),
+            Figure::MessagesPerWrite => {
+                figures.messages_per_write.map_or(ABSENT_TEXT.into(), |count| count.to_string())
+            }
         }
     }
 
     /// Whether the figure shows a failure, as opposed to a cost.
     pub fn is_failure(self, figures: &Figures) -> bool {
         match self {
-            Figure::Gap => figures.gap.is_none(),
+            Figure::LongestGap => figures.longest_gap_ms.is_none(),
             Figure::Unanswered => figures.unanswered > 0,
-            Figure::Lost => figures.lost > 0,
-            Figure::Stale => figures.stale > 0,
-            Figure::Write
+            Figure::Lost => figures.lost_writes > 0,
+            Figure::Stale => figures.stale_reads > 0,
+            Figure::WriteLatency
             | Figure::WriteBeforeFault
             | Figure::WriteAfterFault
-            | Figure::Read
-            | Figure::Messages => false,
+            | Figure::ReadLatency
+            | Figure::MessagesPerWrite => false,
         }
     }
 }

@@ -3,9 +3,9 @@
 //! The lab's own answers know only the past, and when a write is confirmed, the takeover that dooms it may lie ahead. So
 //! this answer is computed from the record of the whole run.
 
-use super::record::ClusterState;
+use super::finished_run::ClusterState;
 use super::{Design, FinishedRun, Request, seconds};
-use crate::explain::why::question::{Part, Question};
+use crate::explain::why::question::{AnswerPart, Question};
 use crate::model::{NodeId, UiText};
 
 /// What keeps a primary's updates from another node.
@@ -20,7 +20,7 @@ impl Obstacle {
     fn between(ends: [NodeId; 2], state: &ClusterState) -> Option<Obstacle> {
         if let Some(node) = ends.into_iter().find(|node| state.down.contains(*node)) {
             Some(Obstacle::Down(node))
-        } else if state.cuts[ends[0].index()].contains(ends[1]) {
+        } else if state.unreachable_by_node[ends[0].index()].contains(ends[1]) {
             Some(Obstacle::Partition)
         } else {
             ends.into_iter().any(|node| state.slow.contains(node)).then_some(Obstacle::SlowLink)
@@ -39,8 +39,8 @@ impl Obstacle {
 
 impl FinishedRun {
     /// A question for the lab. Its answer lists the faults, the confirmation and the takeover in order of time.
-    pub fn why_lost(&self, write: &Request, design: &Design) -> Option<Question> {
-        let reply = write.reply.filter(|_| write.is_wrong)?;
+    pub fn lost_write_question(&self, write: &Request, design: &Design) -> Option<Question> {
+        let reply = write.reply.filter(|_| write.is_lost_or_stale)?;
         let confirmed = reply.sent();
         // The node that is the first to overwrite it cannot have had it.
         let overwrite = self.overwrites_of(write).find(|overwrite| overwrite.time >= confirmed)?;
@@ -64,7 +64,7 @@ impl FinishedRun {
         let sentences = causes.into_iter().map(|(time, text)| text.with("time", seconds(time)));
         Some(Question {
             text: UiText::plain("tradeoffs.why-lost").with("text", &write.command),
-            parts: sentences.chain([self.describe_loss(write)]).map(Part::Sentence).collect(),
+            answer_parts: sentences.chain([self.describe_loss(write)]).map(AnswerPart::Sentence).collect(),
         })
     }
 
@@ -72,15 +72,16 @@ impl FinishedRun {
         let mut changes = self.states.iter().zip(&self.states[1..]);
         let (_, state) = changes.rfind(|(before, after)| {
             let begins_to_lead = after.leaders.without(before.leaders).contains(node);
-            begins_to_lead && !after.is_fault && after.since <= until
+            begins_to_lead && !after.is_caused_by_fault && after.since_ms <= until
         })?;
-        Some(state.since)
+        Some(state.since_ms)
     }
 
     /// What stood between two nodes at any time from `first` to `last`, and since when.
     fn obstacles(&self, ends: [NodeId; 2], first: u64, last: u64) -> Vec<(u64, UiText)> {
-        let states = self.states.iter().take_while(|state| state.since <= last);
-        let mut changes: Vec<_> = states.map(|state| (state.since, Obstacle::between(ends, state))).collect();
+        let states = self.states.iter().take_while(|state| state.since_ms <= last);
+        let mut changes: Vec<_> =
+            states.map(|state| (state.since_ms, Obstacle::between(ends, state))).collect();
         changes.dedup_by_key(|(_, obstacle)| *obstacle);
 
         let at_first = changes.iter().rposition(|(since, _)| *since < first).unwrap_or(0);

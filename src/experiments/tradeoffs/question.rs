@@ -23,11 +23,11 @@ pub struct Question {
     pub id: String,
     /// The id of the lesson on the same subject.
     pub lesson: String,
-    pub title: Text,
+    pub title: TranslatedText,
     /// What is compared, without the result.
-    pub about: Text,
+    pub about: TranslatedText,
     /// More words by which the search finds it.
-    pub(crate) keywords: Text,
+    pub(crate) keywords: TranslatedText,
     seed: u64,
     a: DesignSource,
     b: DesignSource,
@@ -35,10 +35,10 @@ pub struct Question {
     figures: Vec<Figure>,
     /// The conditions under which the conclusion is true.
     claims: Vec<String>,
-    headline: Text,
-    explanation: Text,
+    headline: TranslatedText,
+    explanation: TranslatedText,
     /// Where the result depends on the model.
-    caveat: Text,
+    caveat: TranslatedText,
     #[serde(default)]
     pub variations: Vec<Variation>,
 }
@@ -54,7 +54,8 @@ pub struct Variation {
     faults: Option<Vec<Fault>>,
     claims: Vec<String>,
     /// For how many of 50 seeds the claims hold, if not for nearly all. The caveat must give this number.
-    pub seeds: Option<usize>,
+    #[serde(rename = "seeds")]
+    pub holds_for_seeds: Option<usize>,
 }
 
 impl Variation {
@@ -74,7 +75,7 @@ impl Variation {
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct DesignSource {
-    name: Text,
+    name: TranslatedText,
     protocol: String,
     /// Each is `name=value`. With `read` there is a reader, and `sites` takes the place of `nodes`.
     settings: Vec<String>,
@@ -82,9 +83,9 @@ struct DesignSource {
 
 /// A text by the code of its language.
 #[derive(Debug, Deserialize)]
-pub struct Text(BTreeMap<String, String>);
+pub struct TranslatedText(BTreeMap<String, String>);
 
-impl Text {
+impl TranslatedText {
     pub fn get(&self, language: Language) -> &str {
         self.0.get(language.code()).or(self.0.get(Language::En.code())).map_or("", String::as_str)
     }
@@ -150,7 +151,7 @@ impl Question {
         let has_same_times =
             experiment.faults.iter().map(|fault| fault.at).eq(self.faults.iter().map(|fault| fault.at));
         let adapt = |figure| match figure {
-            Figure::WriteBeforeFault | Figure::WriteAfterFault if !has_same_times => Figure::Write,
+            Figure::WriteBeforeFault | Figure::WriteAfterFault if !has_same_times => Figure::WriteLatency,
             other => other,
         };
         self.figures.iter().copied().map(adapt).collect()
@@ -174,7 +175,8 @@ impl Question {
 
         let environment = environment();
         let variables = variables(records);
-        let fill = |text: &Text| environment.render_str(text.get(language), &variables).expect(TESTED);
+        let fill =
+            |text: &TranslatedText| environment.render_str(text.get(language), &variables).expect(TESTED);
         Some(Conclusion {
             headline: fill(&self.headline),
             explanation: fill(&self.explanation),

@@ -1,7 +1,7 @@
 //! Runs one design. The work is done in slices, so that a screen can handle keys in between.
 
 use super::clients::Clients;
-use super::record::{ClusterState, commands_after, writes};
+use super::finished_run::{ClusterState, commands_after, writes};
 use super::{
     DURATION_MS, Design, END_MS, FIRST_REQUEST_MS, Fault, FaultAction, Figures, FinishedRun, Kind, Target,
 };
@@ -80,7 +80,7 @@ impl Run {
     fn step(&mut self) {
         let due = [
             self.session.cluster().next_event().map(|(_, time)| (time, Actor::Cluster)),
-            self.clients.next_time().map(|time| (time, Actor::Client)),
+            self.clients.next_action_ms().map(|time| (time, Actor::Client)),
             self.faults.get(self.faults_done).map(|fault| (fault.at, Actor::Fault)),
         ];
         let Some((time, actor)) = due.into_iter().flatten().min().filter(|(time, _)| *time <= END_MS) else {
@@ -95,7 +95,7 @@ impl Run {
             }
             Actor::Client => {
                 self.wait_until(time);
-                self.clients.act(&mut self.session);
+                self.clients.perform_next(&mut self.session);
             }
             Actor::Fault => {
                 self.wait_until(time);
@@ -133,14 +133,17 @@ impl Run {
                     self.session.apply(event, &mut |_| {}).expect(POSSIBLE);
                 }
                 let state = ClusterState::of(&self.session.facts(), self.session.history().cursor());
-                let heals =
-                    facts.cut_links.iter().zip(&state.cuts).any(|(old, new)| !old.without(*new).is_empty());
+                let heals = facts
+                    .cut_links
+                    .iter()
+                    .zip(&state.unreachable_by_node)
+                    .any(|(old, new)| !old.without(*new).is_empty());
                 if heals && fault.action == FaultAction::Isolate {
-                    self.record.healing_cuts.push(fault);
+                    self.record.partitions_that_healed_links.push(fault);
                 }
-                self.record.states.push(ClusterState { is_fault: true, ..state });
+                self.record.states.push(ClusterState { is_caused_by_fault: true, ..state });
             }
-            Err(reason) => self.record.skipped.push((fault, reason)),
+            Err(reason) => self.record.skipped_faults.push((fault, reason)),
         }
     }
 
@@ -165,7 +168,7 @@ impl Run {
         let kept: BTreeSet<Command> = nodes.flat_map(|node| commands_after(&writes(&node), 0)).collect();
         record.requests = clients.finish(&session);
         for write in record.requests.iter_mut().filter(|request| request.kind == Kind::Write) {
-            write.is_wrong = write.reply.is_some() && !kept.contains(&write.command);
+            write.is_lost_or_stale = write.reply.is_some() && !kept.contains(&write.command);
         }
 
         record.outages = record.find_outages(&design);

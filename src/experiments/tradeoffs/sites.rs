@@ -39,7 +39,7 @@ impl Sites {
         Some(Sites(sites))
     }
 
-    pub fn sizes(&self) -> String {
+    pub fn sizes_text(&self) -> String {
         join(self.0.iter().map(|nodes| nodes.len()), "+")
     }
 
@@ -60,7 +60,7 @@ impl Sites {
     }
 
     /// The sites without which the other nodes are no majority.
-    pub fn critical(&self) -> Vec<Site> {
+    pub fn needed_for_majority(&self) -> Vec<Site> {
         let all = self.all_nodes();
         self.iter()
             .filter(|(_, nodes)| !all.without(*nodes).is_majority_of(all))
@@ -69,7 +69,7 @@ impl Sites {
     }
 
     /// The latency of every link, as the `cluster` command takes it.
-    pub fn latencies(&self) -> String {
+    pub fn link_latencies_option(&self) -> String {
         let between = |from: NodeId, to: NodeId| {
             let are_together = self.0.iter().any(|nodes| nodes.contains(from) && nodes.contains(to));
             if are_together { WITHIN_SITE } else { BETWEEN_SITES }

@@ -1,7 +1,8 @@
 //! What a node did in a step, read from its state and messages.
 //!
 //! The simulator explains a step by the rules that its built-in node followed. An external server reports no rules. So
-//! its step is described as a list of actions, which [`story`](super::story) compares with those of the built-in node.
+//! its step is described as a list of actions, which [`annotated_run`](super::annotated_run) compares with those of the
+//! built-in node.
 //!
 //! The text of an action is a verb phrase. Its argument `form` is 1 for "votes for n2" and 2 for "vote for n2".
 
@@ -35,7 +36,7 @@ pub(crate) struct Action {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Weight {
     /// A choice that the protocol leaves open, so correct servers differ in it too.
-    Choice,
+    ImplementationChoice,
     /// It is worth mentioning only if the unchanged node does otherwise.
     Detail,
     /// It is always mentioned.
@@ -65,7 +66,7 @@ impl Actions {
     }
 
     fn add_choice(&mut self, text: UiText) {
-        self.add(Weight::Choice, text);
+        self.add(Weight::ImplementationChoice, text);
     }
 }
 
@@ -151,7 +152,7 @@ fn sends_field(message: &dyn AnyEnvelope, name: &str) -> Action {
         .with("to", message.to())
         .with("name", String::from(name))
         .with("value", message.field(name));
-    Action { text, weight: Weight::Choice }
+    Action { text, weight: Weight::ImplementationChoice }
 }
 
 /// The nodes to which a step sends a message with the same content as this one.

@@ -1,14 +1,14 @@
 //! Saved runs from which others branch, as in a coverage-guided fuzzer.
 //!
 //! A deep failure needs several unlikely episodes in a row, which a run from the start rarely has. So a run is saved
-//! whenever its state has a new [`shape`], and later runs continue from there. Runs with [`Warnings`] are kept in lists
-//! of their own and preferred, because a violation is then usually near.
+//! whenever its state has a new [`shape`], and later runs continue from there. Runs with [`NearViolationWarnings`] are
+//! kept in lists of their own and preferred, because a violation is then usually near.
 //!
 //! A run's shape is what remains of its last state without the names of nodes and the exact terms. A warning is a
 //! sign of trouble that is no violation yet, such as a node that lacks a committed entry but could be elected.
 
 use super::shape;
-use super::warnings::Warnings;
+use super::warnings::NearViolationWarnings;
 use crate::search::recovery::run::Run;
 use crate::util::rng::Rng;
 use std::collections::BTreeSet;
@@ -62,12 +62,12 @@ pub struct Corpus {
 
 impl Corpus {
     /// Saves a run if its shape is new.
-    pub fn offer(&mut self, run: &Run, rng: &mut Rng) {
-        if !run.is_valid || run.events.len() > MAX_EVENTS {
+    pub fn add_if_new(&mut self, run: &Run, rng: &mut Rng) {
+        if !run.has_valid_responses || run.events.len() > MAX_EVENTS {
             return;
         }
 
-        let warnings = Warnings::of(run);
+        let warnings = NearViolationWarnings::of(run);
         let is_new = self.shapes.insert(shape::hash(run, warnings));
         if !is_new {
             return;
@@ -75,7 +75,7 @@ impl Corpus {
 
         let saved = if warnings.can_lose_commit {
             &mut self.dangerous
-        } else if warnings == Warnings::default() {
+        } else if warnings == NearViolationWarnings::default() {
             &mut self.ordinary
         } else {
             &mut self.suspicious
@@ -85,16 +85,16 @@ impl Corpus {
             let most_costly = sample.max_by_key(|index| saved[*index].cost()).unwrap_or(0);
             saved.swap_remove(most_costly);
         }
-        saved.push(SavedRun { run: run.clone(), variety: shape::variety(run), branches: 0 });
+        saved.push(SavedRun { run: run.clone(), variety: shape::distinct_entry_count(run), branches: 0 });
     }
 
     /// Whether some run has had a warning.
-    pub fn has_warnings(&self) -> bool {
+    pub fn has_near_violation(&self) -> bool {
         !self.suspicious.is_empty() || !self.dangerous.is_empty()
     }
 
     /// A copy of a saved run, or `None` if the next run should start from the beginning.
-    pub fn branch(&mut self, rng: &mut Rng) -> Option<Run> {
+    pub fn pick_run_to_extend(&mut self, rng: &mut Rng) -> Option<Run> {
         let saved = if !self.dangerous.is_empty() && rng.chance(DANGEROUS_PERCENT) {
             &mut self.dangerous
         } else if !self.suspicious.is_empty() && rng.chance(SUSPICIOUS_PERCENT) {

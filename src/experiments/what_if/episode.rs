@@ -8,7 +8,7 @@
 //! All chances, here and in the submodules, are in percent. They and the weights were tuned on the changed servers of
 //! `tests/cli/what_if/changes.rs`.
 
-use super::plan::Features;
+use super::plan::EventKinds;
 use super::probe;
 use crate::model::{Event, NodeId, NodeSet};
 use crate::search::recovery::run::{Family, Run, SentMessage};
@@ -34,7 +34,7 @@ const MIN_RANDOM_EVENTS: usize = 3;
 const MAX_RANDOM_EVENTS: usize = 12;
 
 /// Plays one episode, with random choices that depend only on the seed.
-pub async fn play(run: &mut Run, features: Features, seed: u64) {
+pub async fn play(run: &mut Run, features: EventKinds, seed: u64) {
     let mut rng = Rng::new(seed);
     let faults = FaultRates::random(&mut rng);
     Episode { run, rng, features, faults }.play().await;
@@ -97,7 +97,7 @@ fn one_of(rng: &mut Rng, rates: &[usize]) -> usize {
 struct Episode<'a> {
     run: &'a mut Run,
     rng: Rng,
-    features: Features,
+    features: EventKinds,
     faults: FaultRates,
 }
 
@@ -118,7 +118,7 @@ impl Episode<'_> {
         }
 
         if self.run.family == Family::Paxos && self.rng.chance(PROBE_PERCENT) {
-            probe::late_decision(self.run).await;
+            probe::extend_with_late_messages(self.run).await;
         }
     }
 
@@ -159,7 +159,7 @@ impl Episode<'_> {
 
         match event {
             RandomEvent::FreshMessage => {
-                let fresh = self.find_messages(RUN_START, |message| message.is_fresh);
+                let fresh = self.find_messages(RUN_START, |message| message.is_in_flight);
                 self.deliver_one_of(&fresh).await;
             }
             RandomEvent::AnyMessage => {

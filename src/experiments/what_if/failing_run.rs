@@ -25,7 +25,7 @@ pub(crate) struct FailingRun {
     pub events: Vec<Event>,
     pub failure: Failure,
     /// Whether the protocol fails in this way without the injected bugs and the external server.
-    pub is_baseline: bool,
+    pub fails_without_change: bool,
 }
 
 /// The finding for a run whose last event violates a guarantee.
@@ -42,14 +42,14 @@ pub async fn of_stuck_run(shared: &Shared, variant: &Variant, mut run: Run) -> O
     // The outage loses all messages in flight.
     let mut events = with_duplicates(&run.events);
     events.extend(drops_of_undelivered(&run, up));
-    let prefix = events.len();
+    let events_before_recovery = events.len();
 
     let recovery_start = run.events.len();
-    let outcome = recovery::after_outage(&mut run).await;
-    let Outcome::Stuck(obstacle) = outcome else { return None };
+    let outcome = recovery::recover_after_outage(&mut run).await;
+    let Outcome::Stuck(reason) = outcome else { return None };
     events.extend_from_slice(&run.events[recovery_start..]);
 
-    confirm(shared, variant, &run, events, Failure::Stuck { obstacle, down, prefix })
+    confirm(shared, variant, &run, events, Failure::Stuck { reason, down, events_before_recovery })
 }
 
 /// The events that drop all messages which have not arrived. Those to a node that is not `up` are lost anyway.
@@ -96,10 +96,10 @@ fn confirm(
     if replayed.is_err() || !has_same_result(&*sim, run) {
         let server_error = setup.program.as_ref().and_then(|program| program.first_error());
         let error = server_error.unwrap_or_else(|| "what-if.not-repeatable".into());
-        shared.context.error.get_or_init(|| error);
+        shared.context.server_error.get_or_init(|| error);
         return None;
     }
-    Some(FailingRun { setup: setup.clone(), events, failure, is_baseline: false })
+    Some(FailingRun { setup: setup.clone(), events, failure, fails_without_change: false })
 }
 
 /// Applies events at time 0. Fails at the first one that is impossible.

@@ -15,8 +15,8 @@ use crate::model::config::ACCEPTOR_COUNT;
 use crate::model::{BugEffect, Diagnostic, InjectedBug, MAX_NODES, Profile, UiText};
 use crate::protocol::paxos::roles;
 use crate::protocol::raft::{CHECK_QUORUM, INITIAL_MEMBERS, JOINT, LEASE, SERIALS};
-use crate::search::recovery::harm::is_helper;
-use crate::search::recovery::run::{Context, Family, Run};
+use crate::search::recovery::harm::is_helper_invariant;
+use crate::search::recovery::run::{Family, Run, SearchContext};
 use crate::util::text::distinct;
 use std::sync::Arc;
 
@@ -43,41 +43,41 @@ const BUG_SCENARIO_WEIGHT: usize = 4;
 
 /// The optional kinds of events.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Features {
+pub struct EventKinds {
     pub snapshots: bool,
     /// Membership changes.
-    pub members: bool,
+    pub member_changes: bool,
     pub reads: bool,
     /// Transfers of leadership.
-    pub transfers: bool,
+    pub leader_transfers: bool,
     pub retries: bool,
 }
 
 /// One cluster in which runs are generated.
 pub struct Variant {
     pub setup: Setup,
-    pub features: Features,
+    pub event_kinds: EventKinds,
     /// Its share of the runs.
-    pub weight: usize,
+    pub share_of_runs: usize,
     /// Whether it has options or kinds of events that the user did not ask for, to give a bug an effect.
     pub has_extra_options: bool,
     /// The run without any events.
-    pub start: Run,
+    pub empty_run: Run,
     /// The start without the injected bugs and the external server, if there are any.
-    pub unchanged: Option<Run>,
+    pub bug_free_run: Option<Run>,
 }
 
 /// A run, and the variant in which it was generated.
 pub struct VariantRun {
     /// The index of the variant.
-    pub variant: usize,
+    pub variant_index: usize,
     pub run: Run,
 }
 
 /// A setup, before it is tried in several sizes.
 struct Scenario {
     setup: Setup,
-    features: Features,
+    features: EventKinds,
     weight: usize,
 }
 
@@ -111,12 +111,12 @@ impl Size {
 pub fn variants(
     setup: &Setup,
     nodes: Option<u8>,
-    context: &Arc<Context>,
+    context: &Arc<SearchContext>,
 ) -> Result<Vec<Variant>, Diagnostic> {
     let given = from_empty_disks(setup);
 
     let mut variants = Vec::new();
-    for (index, scenario) in scenarios(&given, context.has_retries)?.into_iter().enumerate() {
+    for (index, scenario) in scenarios(&given, context.clients_retry)?.into_iter().enumerate() {
         for size in sizes_of_scenario(&scenario, nodes) {
             let setup = size.apply_to(&scenario.setup)?;
             let unchanged = match without_change(&setup) {
@@ -125,10 +125,10 @@ pub fn variants(
             };
 
             variants.push(Variant {
-                start: Run::new(&*setup.start()?, context),
-                unchanged,
-                features: scenario.features,
-                weight: size.weight * scenario.weight,
+                empty_run: Run::new(&*setup.start()?, context),
+                bug_free_run: unchanged,
+                event_kinds: scenario.features,
+                share_of_runs: size.weight * scenario.weight,
                 has_extra_options: index > 0,
                 setup,
             });
@@ -165,7 +165,7 @@ fn without_change(setup: &Setup) -> Option<Setup> {
 
 /// Whether clients retry. Without serial numbers a retry is always unsafe, so they do only if that option is on, or if
 /// the user has named it among the `options`.
-pub fn has_retries(setup: &Setup, options: &[String]) -> bool {
+pub fn clients_retry(setup: &Setup, options: &[String]) -> bool {
     let is_named = options.iter().any(|option| option_name(option) == SERIALS.name);
     is_raft(setup) && (is_named || setup.config.option_is(&SERIALS, "on"))
 }
@@ -181,7 +181,7 @@ fn option_name(option: &str) -> &str {
 
 /// The setup as it was given, and then those in which its bugs can have an effect.
 fn scenarios(given: &Setup, retries: bool) -> Result<Vec<Scenario>, Diagnostic> {
-    let features = if is_raft(given) { raft_features(given, retries) } else { Features::default() };
+    let features = if is_raft(given) { raft_features(given, retries) } else { EventKinds::default() };
     let mut scenarios = vec![Scenario { setup: given.clone(), features, weight: 1 }];
 
     // It is not known which options the change in an external server needs.
@@ -196,8 +196,9 @@ fn scenarios(given: &Setup, retries: bool) -> Result<Vec<Scenario>, Diagnostic> 
     } else if is_raft(given) && injected_bugs(given).iter().any(|bug| has_no_known_harm(given.profile(), bug))
     {
         // Nothing is known about what the bug needs, so every kind of event is worth trying.
-        let with_fixed_members = Features { snapshots: true, reads: true, transfers: true, ..features };
-        let with_changing_members = Features { members: true, ..with_fixed_members };
+        let with_fixed_members =
+            EventKinds { snapshots: true, reads: true, leader_transfers: true, ..features };
+        let with_changing_members = EventKinds { member_changes: true, ..with_fixed_members };
         for features in [with_fixed_members, with_changing_members] {
             scenarios.push(Scenario { setup: given.clone(), features, weight: 1 });
         }
@@ -206,15 +207,15 @@ fn scenarios(given: &Setup, retries: bool) -> Result<Vec<Scenario>, Diagnostic> 
 }
 
 /// The kinds of events that the options and the injected bugs involve.
-fn raft_features(given: &Setup, retries: bool) -> Features {
+fn raft_features(given: &Setup, retries: bool) -> EventKinds {
     let config = given.config;
     let affects_reads =
         [&LEASE, &SERIALS, &CHECK_QUORUM].into_iter().any(|option| config.option_is(option, "on"));
-    Features {
+    EventKinds {
         snapshots: has_bug_in_row(given, "snapshot"),
-        members: config.option_is(&JOINT, "on") || config.option_number(&INITIAL_MEMBERS).is_some(),
+        member_changes: config.option_is(&JOINT, "on") || config.option_number(&INITIAL_MEMBERS).is_some(),
         reads: has_bug_in_row(given, "read") || affects_reads,
-        transfers: has_bug_in_row(given, "transfer"),
+        leader_transfers: has_bug_in_row(given, "transfer"),
         retries,
     }
 }
@@ -226,18 +227,18 @@ fn has_bug_in_row(setup: &Setup, row: &str) -> bool {
 }
 
 /// The setup with the options and events without which its bugs have no effect.
-fn scenario_for_bugs(given: &Setup, features: Features) -> Result<Scenario, Diagnostic> {
+fn scenario_for_bugs(given: &Setup, features: EventKinds) -> Result<Scenario, Diagnostic> {
     let profile = given.profile();
     let mut scenario = Scenario { setup: given.clone(), features, weight: BUG_SCENARIO_WEIGHT };
     let mut options: Vec<&str> =
         injected_bugs(given).iter().flat_map(|bug| needed_options(profile, bug)).collect();
 
     if is_raft(given) && has_bug_in_row(given, "joint") {
-        scenario.features.members = true;
+        scenario.features.member_changes = true;
         options.push("joint=on");
     }
     if is_raft(given) && has_bug_in_row(given, "members") {
-        scenario.features.members = true;
+        scenario.features.member_changes = true;
     }
 
     // An option to which the user has given another value than its default stays as it is.
@@ -245,7 +246,7 @@ fn scenario_for_bugs(given: &Setup, features: Features) -> Result<Scenario, Diag
         let name = option_name(option);
         if name == INITIAL_MEMBERS.name {
             // The number of members is set later, with the size of the cluster.
-            scenario.features.members = true;
+            scenario.features.member_changes = true;
         } else if has_default_value(given, name) {
             scenario.setup.set("option", option)?;
         }
@@ -279,7 +280,7 @@ fn needed_options(profile: &Profile, bug: &InjectedBug) -> Vec<&'static str> {
 fn has_no_known_harm(profile: &Profile, bug: &InjectedBug) -> bool {
     let mut counterexamples = profile.counterexamples_of(bug);
     counterexamples.all(
-        |example| matches!(example.effect, BugEffect::Violates(id) if is_helper(id) && id != "log_matching"),
+        |example| matches!(example.effect, BugEffect::Violates(id) if is_helper_invariant(id) && id != "log_matching"),
     )
 }
 
@@ -290,7 +291,7 @@ fn sizes_of_scenario(scenario: &Scenario, nodes: Option<u8>) -> Vec<Size> {
     {
         return sizes_with_acceptors(&scenario.setup, acceptors.min(MAX_NODES.into()) as u8);
     }
-    if !scenario.features.members {
+    if !scenario.features.member_changes {
         return match nodes {
             Some(nodes) => vec![Size { nodes, members: None, weight: ONLY_SIZE_WEIGHT }],
             None => USUAL_SIZES.to_vec(),
@@ -334,14 +335,14 @@ fn sizes_with_acceptors(setup: &Setup, acceptors: u8) -> Vec<Size> {
 }
 
 /// The numbers of nodes of these variants, in ascending order.
-pub fn sizes(variants: &[Variant]) -> Vec<u8> {
+pub fn cluster_sizes(variants: &[Variant]) -> Vec<u8> {
     let mut sizes = distinct(variants.iter().map(|variant| variant.setup.config.nodes));
     sizes.sort_unstable();
     sizes
 }
 
 /// The kinds of events that no run in these variants contains.
-pub fn untried(variants: &[Variant]) -> Vec<Untried> {
+pub fn untried_event_kinds(variants: &[Variant]) -> Vec<UntriedEventKind> {
     let Some(first) = variants.first() else { return Vec::new() };
     let setup = &first.setup;
     let profile = setup.profile();
@@ -360,40 +361,40 @@ pub fn untried(variants: &[Variant]) -> Vec<Untried> {
             is_raft(setup) && tried.reads && setup.config.option_is(&LEASE, "on"),
         ),
         ("snapshots", "what-if.untried-snapshots", is_raft(setup) && !tried.snapshots),
-        ("members", "what-if.untried-members", is_raft(setup) && !tried.members),
-        ("transfers", "what-if.untried-transfers", is_raft(setup) && !tried.transfers),
+        ("members", "what-if.untried-members", is_raft(setup) && !tried.member_changes),
+        ("transfers", "what-if.untried-transfers", is_raft(setup) && !tried.leader_transfers),
     ];
     kinds
         .into_iter()
         .filter(|(.., is_untried)| *is_untried)
-        .map(|(id, key, _)| Untried { id, text: key.into() })
+        .map(|(id, key, _)| UntriedEventKind { id, text: key.into() })
         .collect()
 }
 
 /// A kind of event that no run has.
 #[derive(Clone, Debug)]
-pub struct Untried {
+pub struct UntriedEventKind {
     /// Its name in JSON.
     pub id: &'static str,
     pub text: UiText,
 }
 
 /// The features that at least one variant has.
-fn combined_features(variants: &[Variant]) -> Features {
-    let mut combined = Features::default();
-    for Variant { features, .. } in variants {
-        combined.snapshots |= features.snapshots;
-        combined.members |= features.members;
-        combined.reads |= features.reads;
-        combined.transfers |= features.transfers;
-        combined.retries |= features.retries;
+fn combined_features(variants: &[Variant]) -> EventKinds {
+    let mut combined = EventKinds::default();
+    for Variant { event_kinds, .. } in variants {
+        combined.snapshots |= event_kinds.snapshots;
+        combined.member_changes |= event_kinds.member_changes;
+        combined.reads |= event_kinds.reads;
+        combined.leader_transfers |= event_kinds.leader_transfers;
+        combined.retries |= event_kinds.retries;
     }
     combined
 }
 
 /// Says what synod keeps in a crash for a server that has no restart handler.
 pub fn restart_note(variant: &Variant) -> UiText {
-    let key = match variant.start.family {
+    let key = match variant.empty_run.family {
         Family::Paxos => "what-if.kept-paxos",
         Family::TwoPhaseCommit => "what-if.kept-two-phase-commit",
         _ => "what-if.kept-raft",

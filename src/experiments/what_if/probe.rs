@@ -9,7 +9,7 @@ use crate::protocol::paxos::paxos_record;
 use crate::search::recovery::run::Run;
 
 /// Extends a run by late messages, if they lead to a new decision.
-pub async fn late_decision(run: &mut Run) {
+pub async fn extend_with_late_messages(run: &mut Run) {
     let decisions_before = decision_count(run);
 
     for proposer in run.leaders() {

@@ -9,9 +9,9 @@
 
 use super::corpus::Corpus;
 use super::failing_run::{self, FailingRun};
-use super::plan::{Features, VariantRun};
+use super::plan::{EventKinds, VariantRun};
 use super::round_robin::RoundRobin;
-use super::shrink::{self, Goal};
+use super::shrink::{self, FailureKind};
 use super::{Shared, episode};
 use crate::model::{Event, NodeSet};
 use crate::search::recovery::run::Run;
@@ -43,7 +43,7 @@ struct Trial {
 }
 
 /// Plays trials until one is stuck because of the change, or the budget is used up. The result goes into the report.
-pub async fn search(shared: Arc<Shared>) {
+pub async fn search_for_stuck_run(shared: Arc<Shared>) {
     let mut trials = Trials::new(&shared);
 
     while trials.has_more_to_start() || !trials.lanes.is_empty() {
@@ -54,12 +54,13 @@ pub async fn search(shared: Arc<Shared>) {
         let Some(trial) = trials.lanes.step().await else { continue };
         trials.record(&trial);
 
-        let variant = trial.variant;
+        let variant_index = trial.variant;
         if trial.after_recovery.is_violated() {
             // The search for violations takes it from here.
-            shared.stray_violation().get_or_insert(VariantRun { variant, run: trial.after_recovery });
+            shared.stray_violation().get_or_insert(VariantRun { variant_index, run: trial.after_recovery });
         } else if matches!(trial.outcome, Outcome::Stuck(_)) {
-            let is_over = report_stuck_run(&shared, VariantRun { variant, run: trial.during_outage }).await;
+            let is_over =
+                report_stuck_run(&shared, VariantRun { variant_index, run: trial.during_outage }).await;
             if is_over {
                 break;
             }
@@ -89,7 +90,7 @@ impl<'a> Trials<'a> {
             shared,
             // The seed is inverted so that these runs differ from those in the search for a violation.
             rng: Rng::new(!shared.budget.seed),
-            weights: shared.variants.iter().map(|variant| variant.weight).collect(),
+            weights: shared.variants.iter().map(|variant| variant.share_of_runs).collect(),
             corpora: shared.variants.iter().map(|_| Corpus::default()).collect(),
             lanes: RoundRobin::new(),
             started: 0,
@@ -105,9 +106,11 @@ impl<'a> Trials<'a> {
     fn start_one(&mut self) {
         let index = self.rng.weighted_index(&self.weights);
         let variant = &self.shared.variants[index];
-        let run = self.corpora[index].branch(&mut self.rng).unwrap_or_else(|| variant.start.clone());
+        let run = self.corpora[index]
+            .pick_run_to_extend(&mut self.rng)
+            .unwrap_or_else(|| variant.empty_run.clone());
 
-        self.lanes.add(play_trial(index, run, variant.features, self.rng.next_u64()));
+        self.lanes.add(play_trial(index, run, variant.event_kinds, self.rng.next_u64()));
         self.started += 1;
     }
 
@@ -116,7 +119,7 @@ impl<'a> Trials<'a> {
         self.shared.report().progress.steps = self.lanes.steps;
 
         if !trial.before_outage.is_violated() {
-            self.corpora[trial.variant].offer(&trial.before_outage, &mut self.rng);
+            self.corpora[trial.variant].add_if_new(&trial.before_outage, &mut self.rng);
         }
 
         if trial.outcome == Outcome::Undecided {
@@ -129,7 +132,7 @@ impl<'a> Trials<'a> {
 }
 
 /// Extends a run by one or two episodes, an outage and a recovery.
-async fn play_trial(variant: usize, mut run: Run, features: Features, seed: u64) -> Trial {
+async fn play_trial(variant: usize, mut run: Run, features: EventKinds, seed: u64) -> Trial {
     let mut rng = Rng::new(seed);
     let episodes = 1 + rng.below(MAX_EPISODES);
     for _ in 0..episodes {
@@ -140,7 +143,7 @@ async fn play_trial(variant: usize, mut run: Run, features: Features, seed: u64)
     begin_outage(&mut run, &mut rng).await;
     let during_outage = run.clone();
 
-    let outcome = recovery::after_outage(&mut run).await;
+    let outcome = recovery::recover_after_outage(&mut run).await;
     Trial { variant, before_outage, during_outage, after_recovery: run, outcome }
 }
 
@@ -163,8 +166,8 @@ async fn begin_outage(run: &mut Run, rng: &mut Rng) {
     }
 
     if rng.chance(LATE_MESSAGES_PERCENT) {
-        run.lose_all_but(LATE_MESSAGES);
-        recovery::settle(run).await;
+        run.lose_all_but_newest(LATE_MESSAGES);
+        recovery::deliver_until_quiet(run).await;
     }
 }
 
@@ -182,22 +185,23 @@ fn random_bare_majority(run: &Run, rng: &mut Rng) -> NodeSet {
 
 /// Shrinks a stuck run and reports it. Returns whether the search is over.
 async fn report_stuck_run(shared: &Shared, stuck: VariantRun) -> bool {
-    let variant = &shared.variants[stuck.variant];
-    let is_baseline = shrink::fails_unchanged(variant, &stuck.run, Goal::Stuck).await;
+    let variant = &shared.variants[stuck.variant_index];
+    let is_baseline = shrink::fails_without_change(variant, &stuck.run, FailureKind::Stuck).await;
 
     // A failure that needs no change is reported only once, and only with the options that the user has set.
-    let has_finding = shared.report().progress.finding.is_some();
+    let has_finding = shared.report().progress.failing_run.is_some();
     if is_baseline && (has_finding || variant.has_extra_options) {
         return false;
     }
 
-    let shrunk = shrink::shrink(&shared.variants, stuck, Goal::Stuck, is_baseline).await;
-    let shrunk_variant = &shared.variants[shrunk.variant];
+    let shrunk = shrink::shrink(&shared.variants, stuck, FailureKind::Stuck, is_baseline).await;
+    let shrunk_variant = &shared.variants[shrunk.variant_index];
     if let Some(finding) = failing_run::of_stuck_run(shared, shrunk_variant, shrunk.run).await {
-        shared.report().progress.finding = Some(Arc::new(FailingRun { is_baseline, ..finding }));
+        shared.report().progress.failing_run =
+            Some(Arc::new(FailingRun { fails_without_change: is_baseline, ..finding }));
     }
 
     // If there is a change, the search continues until a run is stuck because of it.
-    let has_change = shrunk_variant.unchanged.is_some();
+    let has_change = shrunk_variant.bug_free_run.is_some();
     !is_baseline || !has_change
 }

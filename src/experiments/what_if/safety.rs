@@ -15,9 +15,9 @@ use super::corpus::{Corpus, MAX_EVENTS};
 use super::failing_run::{self, FailingRun};
 use super::plan::VariantRun;
 use super::round_robin::RoundRobin;
-use super::shrink::{self, Goal};
+use super::shrink::{self, FailureKind};
 use super::{Shared, episode};
-use crate::search::recovery::harm::is_helper;
+use crate::search::recovery::harm::is_helper_invariant;
 use crate::search::recovery::run::Run;
 use crate::util::rng::Rng;
 use crate::util::tasks::yield_now;
@@ -55,7 +55,7 @@ impl Scope {
 
 /// Searches until a run violates a guarantee because of the change, or the budget is used up. The result goes into the
 /// report.
-pub async fn search(shared: Arc<Shared>) {
+pub async fn search_for_violation(shared: Arc<Shared>) {
     let mut explorer = Explorer::new(&shared);
     let budget = shared.budget.steps;
 
@@ -82,28 +82,28 @@ pub async fn search(shared: Arc<Shared>) {
 
 /// Reports a violation at once, and again when it is shrunk. Returns the variant of the shrunk run.
 async fn shrink_and_report(shared: &Shared, violation: VariantRun) -> usize {
-    let variant = &shared.variants[violation.variant];
-    let is_baseline = shrink::fails_unchanged(variant, &violation.run, Goal::Violation).await;
+    let variant = &shared.variants[violation.variant_index];
+    let is_baseline = shrink::fails_without_change(variant, &violation.run, FailureKind::Violation).await;
 
     shared.report().is_shrinking = true;
 
     // An earlier finding that needs the change stays until this one is shrunk too.
     let has_finding_with_change =
-        shared.report().safety.finding.as_ref().is_some_and(|finding| !finding.is_baseline);
+        shared.report().safety.failing_run.as_ref().is_some_and(|finding| !finding.fails_without_change);
     if !has_finding_with_change {
         report_violation(shared, &violation, is_baseline);
     }
 
-    let shrunk = shrink::shrink(&shared.variants, violation, Goal::Violation, is_baseline).await;
+    let shrunk = shrink::shrink(&shared.variants, violation, FailureKind::Violation, is_baseline).await;
     report_violation(shared, &shrunk, is_baseline);
     shared.report().is_shrinking = false;
-    shrunk.variant
+    shrunk.variant_index
 }
 
-fn report_violation(shared: &Shared, violation: &VariantRun, is_baseline: bool) {
-    let variant = &shared.variants[violation.variant];
+fn report_violation(shared: &Shared, violation: &VariantRun, fails_without_change: bool) {
+    let variant = &shared.variants[violation.variant_index];
     if let Some(finding) = failing_run::of_violation(shared, variant, &violation.run) {
-        shared.report().safety.finding = Some(Arc::new(FailingRun { is_baseline, ..finding }));
+        shared.report().safety.failing_run = Some(Arc::new(FailingRun { fails_without_change, ..finding }));
     }
 }
 
@@ -111,7 +111,8 @@ fn report_violation(shared: &Shared, violation: &VariantRun, is_baseline: bool) 
 fn is_smallest(shared: &Shared, index: usize) -> bool {
     let variant = &shared.variants[index];
     let nodes = variant.setup.config.nodes;
-    variant.features.members || shared.variants.iter().all(|other| other.setup.config.nodes >= nodes)
+    variant.event_kinds.member_changes
+        || shared.variants.iter().all(|other| other.setup.config.nodes >= nodes)
 }
 
 /// Generates runs, many at a time.
@@ -157,8 +158,9 @@ impl<'a> Explorer<'a> {
                 continue;
             }
 
-            let variant = &shared.variants[finished.variant];
-            let is_baseline = shrink::fails_unchanged(variant, &finished.run, Goal::Violation).await;
+            let variant = &shared.variants[finished.variant_index];
+            let is_baseline =
+                shrink::fails_without_change(variant, &finished.run, FailureKind::Violation).await;
             if !is_baseline {
                 return Some(finished);
             }
@@ -175,10 +177,10 @@ impl<'a> Explorer<'a> {
 
     /// Offers a run without a violation to the corpus, and sometimes extends it by another episode.
     fn save_and_continue(&mut self, finished: VariantRun) {
-        let VariantRun { variant, run } = finished;
-        self.corpora[variant].offer(&run, &mut self.rng);
+        let VariantRun { variant_index, run } = finished;
+        self.corpora[variant_index].add_if_new(&run, &mut self.rng);
         if run.events.len() < MAX_EVENTS && self.rng.chance(CONTINUE_PERCENT) {
-            self.start_episode(variant, run);
+            self.start_episode(variant_index, run);
         }
     }
 
@@ -193,7 +195,9 @@ impl<'a> Explorer<'a> {
 
     /// Takes the violation that the test of progress has come across, if its variant is in scope.
     fn take_stray_violation(&self, scope: Scope) -> Option<VariantRun> {
-        self.shared.stray_violation().take_if(|violation| scope.includes(self.shared, violation.variant))
+        self.shared
+            .stray_violation()
+            .take_if(|violation| scope.includes(self.shared, violation.variant_index))
     }
 
     /// Starts a run in a random variant, usually as a branch of a saved run.
@@ -203,8 +207,8 @@ impl<'a> Explorer<'a> {
         let weights: Vec<usize> = (0..variants.len()).map(|variant| self.weight(variant, scope)).collect();
         let variant = self.rng.weighted_index(&weights);
 
-        let branch = self.corpora[variant].branch(&mut self.rng);
-        self.start_episode(variant, branch.unwrap_or_else(|| variants[variant].start.clone()));
+        let branch = self.corpora[variant].pick_run_to_extend(&mut self.rng);
+        self.start_episode(variant, branch.unwrap_or_else(|| variants[variant].empty_run.clone()));
         self.shared.report().safety.runs += 1;
     }
 
@@ -212,7 +216,8 @@ impl<'a> Explorer<'a> {
     fn is_focused_on_smallest(&self) -> bool {
         let mut corpora = self.corpora.iter().enumerate();
         self.lanes.steps < FOCUSED_STEPS
-            && corpora.any(|(variant, corpus)| is_smallest(self.shared, variant) && corpus.has_warnings())
+            && corpora
+                .any(|(variant, corpus)| is_smallest(self.shared, variant) && corpus.has_near_violation())
     }
 
     /// A variant's share of the next runs.
@@ -222,42 +227,42 @@ impl<'a> Explorer<'a> {
         }
 
         let variant = &self.shared.variants[index];
-        let mut weight = variant.weight;
+        let mut weight = variant.share_of_runs;
         if variant.setup.config.nodes >= LARGE_CLUSTER_NODES && self.lanes.steps > LARGE_AFTER_STEPS {
             weight *= LARGE_WEIGHT;
         }
-        if self.corpora[index].has_warnings() {
+        if self.corpora[index].has_near_violation() {
             weight *= SUSPICIOUS_WEIGHT;
         }
         weight
     }
 
-    fn start_episode(&mut self, variant: usize, mut run: Run) {
-        let features = self.shared.variants[variant].features;
+    fn start_episode(&mut self, variant_index: usize, mut run: Run) {
+        let features = self.shared.variants[variant_index].event_kinds;
         let seed = self.rng.next_u64();
         self.lanes.add(async move {
             episode::play(&mut run, features, seed).await;
-            VariantRun { variant, run }
+            VariantRun { variant_index, run }
         });
     }
 
     /// Reports a violation that the unchanged protocol has too, if it is the first and needs no extra options.
     async fn report_baseline(&mut self, violation: VariantRun) {
-        let variant = &self.shared.variants[violation.variant];
-        let has_finding = self.shared.report().safety.finding.is_some();
+        let variant = &self.shared.variants[violation.variant_index];
+        let has_finding = self.shared.report().safety.failing_run.is_some();
         if has_finding || variant.has_extra_options {
             return;
         }
 
-        self.has_final_answer = variant.unchanged.is_none();
+        self.has_final_answer = variant.bug_free_run.is_none();
         shrink_and_report(self.shared, violation).await;
     }
 
     /// Adds the first violation of each helper invariant to the report.
     fn note_helper_violations(&self, run: &Run) {
         let violations = run.sim.safety().violations.iter();
-        for violation in violations.filter(|violation| is_helper(violation.guarantee)) {
-            let noted = &mut self.shared.report().notes;
+        for violation in violations.filter(|violation| is_helper_invariant(violation.guarantee)) {
+            let noted = &mut self.shared.report().helper_invariant_violations;
             let is_new = noted.iter().all(|earlier| earlier.guarantee != violation.guarantee);
             if is_new {
                 noted.push(violation.clone());

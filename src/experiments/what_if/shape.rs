@@ -3,10 +3,10 @@
 //! For example, logs with the terms `1 3`, `1` and `1 3` have the same shape as `2`, `2 7` and `2 7`. States with the
 //! same shape have much the same futures, so the [corpus](super::corpus) keeps one run for each shape.
 //!
-//! The [`Warnings`] of a run, which are signs that a violation is near, and the amount that it has committed are part
-//! of its shape too.
+//! The [`NearViolationWarnings`] of a run, which are signs that a violation is near, and the amount that it has
+//! committed are part of its shape too.
 
-use super::warnings::Warnings;
+use super::warnings::NearViolationWarnings;
 use crate::model::{Activity, Datum, NodeFacts, NodeId};
 use crate::protocol::multi_paxos::MultiPaxos;
 use crate::protocol::paxos::{Paxos, paxos_record};
@@ -35,7 +35,7 @@ struct Item {
 struct NodeShape {
     is_newest_leader: bool,
     knows_decision: bool,
-    /// See [`Run::misled_leaders`].
+    /// See [`Run::leaders_with_stale_acks`].
     is_misled: bool,
     /// In Paxos: whether it still waits for the acceptances of a proposal.
     is_proposing: bool,
@@ -44,7 +44,7 @@ struct NodeShape {
 
 /// How much a node knows. A greater value means newer knowledge, or more of it.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
-pub struct Knowledge {
+pub struct LogRecency {
     /// The highest term or ballot among its entries or accepted values.
     newest_epoch: u64,
     /// The number of those entries or values.
@@ -52,7 +52,7 @@ pub struct Knowledge {
 }
 
 /// The hash of the shape at the end of a run.
-pub fn hash(run: &Run, warnings: Warnings) -> u64 {
+pub fn hash(run: &Run, warnings: NearViolationWarnings) -> u64 {
     let committed = match run.family {
         Family::Raft => raft_record(run.sim.safety()).longest_applied.last_index(),
         Family::Paxos => paxos_record(run.sim.safety()).decided.len() as u64,
@@ -71,7 +71,7 @@ fn node_shapes(run: &Run) -> Vec<NodeShape> {
     let items_by_node: Vec<Vec<Item>> = run.nodes.iter().map(|node| stored_items(run, node)).collect();
     let epochs: BTreeSet<u64> = items_by_node.iter().flatten().map(|item| item.epoch).collect();
     let newest_leader = run.newest_leader(run.node_ids());
-    let misled = run.misled_leaders();
+    let misled = run.leaders_with_stale_acks();
 
     let mut shapes = Vec::new();
     for (node, mut items) in run.nodes.iter().zip(items_by_node) {
@@ -93,14 +93,14 @@ fn node_shapes(run: &Run) -> Vec<NodeShape> {
 }
 
 /// How much a node knows, judging by its entries or accepted values.
-pub fn knowledge(run: &Run, node: NodeId) -> Knowledge {
+pub fn log_recency(run: &Run, node: NodeId) -> LogRecency {
     let values = stored_values(run, run.node(node));
     let newest_epoch = values.iter().map(|value| value.epoch).max().unwrap_or(0);
-    Knowledge { newest_epoch, count: values.len() }
+    LogRecency { newest_epoch, count: values.len() }
 }
 
 /// The number of different entries or ballots that the nodes store.
-pub fn variety(run: &Run) -> usize {
+pub fn distinct_entry_count(run: &Run) -> usize {
     let mut different = BTreeSet::new();
     for node in &run.nodes {
         for (index, item) in stored_items(run, node).into_iter().enumerate() {

@@ -22,7 +22,7 @@ const MAX_WINDOW: usize = 3;
 
 /// How a run fails.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Goal {
+pub enum FailureKind {
     /// Its last event violates a guarantee.
     Violation,
     /// A recovery after its last event is stuck.
@@ -63,8 +63,14 @@ enum EqualRequests {
 /// Returns a run that fails in the same way, with fewer events and perhaps fewer nodes.
 ///
 /// `is_baseline` says whether the unchanged protocol fails too. If not, it must not fail in the shrunk run either.
-pub async fn shrink(variants: &[Variant], failing: VariantRun, goal: Goal, is_baseline: bool) -> VariantRun {
-    let mut shrinker = Shrinker { variants, variant: failing.variant, run: failing.run, goal, is_baseline };
+pub async fn shrink(
+    variants: &[Variant],
+    failing: VariantRun,
+    goal: FailureKind,
+    is_baseline: bool,
+) -> VariantRun {
+    let mut shrinker =
+        Shrinker { variants, variant: failing.variant_index, run: failing.run, goal, is_baseline };
     shrinker.remove_chunks().await;
 
     loop {
@@ -78,18 +84,18 @@ pub async fn shrink(variants: &[Variant], failing: VariantRun, goal: Goal, is_ba
     }
 
     shrinker.renumber_requests().await;
-    VariantRun { variant: shrinker.variant, run: shrinker.run }
+    VariantRun { variant_index: shrinker.variant, run: shrinker.run }
 }
 
 /// Whether the same events make the protocol fail without the injected bugs and the external server.
-pub async fn fails_unchanged(variant: &Variant, run: &Run, goal: Goal) -> bool {
+pub async fn fails_without_change(variant: &Variant, run: &Run, goal: FailureKind) -> bool {
     // If there is no change, the run itself is one of the unchanged protocol.
-    let Some(start) = &variant.unchanged else { return true };
+    let Some(start) = &variant.bug_free_run else { return true };
 
     // Two-phase commit blocks without its coordinator, even if a server reaches that state by other messages.
     let lacks_coordinator =
         run.family == Family::TwoPhaseCommit && run.newest_leader(run.node_ids()).is_none();
-    if goal == Goal::Stuck && lacks_coordinator {
+    if goal == FailureKind::Stuck && lacks_coordinator {
         return true;
     }
 
@@ -97,10 +103,12 @@ pub async fn fails_unchanged(variant: &Variant, run: &Run, goal: Goal) -> bool {
     fails(&unchanged, goal).await
 }
 
-async fn fails(run: &Run, goal: Goal) -> bool {
+async fn fails(run: &Run, goal: FailureKind) -> bool {
     match goal {
-        Goal::Violation => run.is_violated(),
-        Goal::Stuck => matches!(recovery::after_outage(&mut run.clone()).await, Outcome::Stuck(_)),
+        FailureKind::Violation => run.is_violated(),
+        FailureKind::Stuck => {
+            matches!(recovery::recover_after_outage(&mut run.clone()).await, Outcome::Stuck(_))
+        }
     }
 }
 
@@ -110,7 +118,7 @@ struct Shrinker<'a> {
     variant: usize,
     /// The smallest failing run so far.
     run: Run,
-    goal: Goal,
+    goal: FailureKind,
     is_baseline: bool,
 }
 
@@ -162,7 +170,7 @@ impl Shrinker<'_> {
         let variants = self.variants;
         let current = &variants[self.variant];
         // The nodes in a list of members would have to be renamed too.
-        if current.features.members {
+        if current.event_kinds.member_changes {
             return;
         }
 
@@ -174,7 +182,7 @@ impl Shrinker<'_> {
             }
             for kept in subsets(nodes, variant.setup.config.nodes) {
                 let renamed: Vec<Move> =
-                    moves.iter().filter_map(|old_move| old_move.renamed(kept, &variant.start)).collect();
+                    moves.iter().filter_map(|old_move| old_move.renamed(kept, &variant.empty_run)).collect();
                 let still_fails = self.try_moves(index, &renamed, MissingMessage::Substitute).await;
                 if still_fails {
                     return;
@@ -197,11 +205,11 @@ impl Shrinker<'_> {
     /// Replays moves in the variant with this index, and keeps the run if it still fails. Returns whether it does.
     async fn try_moves(&mut self, index: usize, moves: &[Move], missing: MissingMessage) -> bool {
         let variant = &self.variants[index];
-        let run = replay(&variant.start, moves, missing).await;
+        let run = replay(&variant.empty_run, moves, missing).await;
         if !fails(&run, self.goal).await {
             return false;
         }
-        if !self.is_baseline && fails_unchanged(variant, &run, self.goal).await {
+        if !self.is_baseline && fails_without_change(variant, &run, self.goal).await {
             return false;
         }
 
@@ -223,7 +231,11 @@ fn move_kind(run: &Run, event: &Event) -> MoveKind {
 
     let message = run.messages[index];
     let earlier = run.messages[..index].iter();
-    let nth = earlier.filter(|other| other.cause == message.cause && is_similar(other, &message)).count();
+    let nth = earlier
+        .filter(|other| {
+            other.sending_event_index == message.sending_event_index && is_similar(other, &message)
+        })
+        .count();
     MoveKind::Deliver { message, nth }
 }
 
@@ -267,12 +279,14 @@ async fn replay(start: &Run, moves: &[Move], missing: MissingMessage) -> Run {
 /// index of each event of the replay.
 fn same_message(replay: &Run, origins: &[usize], old_message: &SentMessage, nth: usize) -> Option<usize> {
     similar_messages(replay, old_message)
-        .filter(|index| origins[replay.messages[*index].cause] == old_message.cause)
+        .filter(|index| {
+            origins[replay.messages[*index].sending_event_index] == old_message.sending_event_index
+        })
         .nth(nth)
 }
 
 fn newest_similar_in_flight(run: &Run, message: &SentMessage) -> Option<usize> {
-    similar_messages(run, message).rfind(|index| run.messages[*index].is_fresh)
+    similar_messages(run, message).rfind(|index| run.messages[*index].is_in_flight)
 }
 
 /// Whether a variant differs from another only in having fewer nodes.
@@ -280,7 +294,7 @@ fn is_smaller(variant: &Variant, other: &Variant) -> bool {
     let has_fewer_nodes = variant.setup.config.nodes < other.setup.config.nodes;
     let mut resized = variant.setup.config;
     resized.nodes = other.setup.config.nodes;
-    has_fewer_nodes && resized == other.setup.config && variant.features == other.features
+    has_fewer_nodes && resized == other.setup.config && variant.event_kinds == other.event_kinds
 }
 
 /// All subsets of a cluster's nodes that have this size.
@@ -320,7 +334,7 @@ impl Move {
     /// Whether this delivers a message that one of these events has sent.
     fn delivers_message_from(&self, events: &Range<usize>) -> bool {
         match &self.kind {
-            MoveKind::Deliver { message, .. } => events.contains(&message.cause),
+            MoveKind::Deliver { message, .. } => events.contains(&message.sending_event_index),
             MoveKind::Other(_) => false,
         }
     }
@@ -355,7 +369,7 @@ fn rename_event(event: &Event, kept: NodeSet, smaller: &Run) -> Option<Event> {
         // A transaction names all participants, so it is built again with the same amount.
         Event::Request(_, command) if smaller.family == Family::TwoPhaseCommit => {
             let amount = command.rsplit('=').next()?.parse().ok()?;
-            Event::Request(node, smaller.transfer_command(amount))
+            Event::Request(node, smaller.money_transfer_command(amount))
         }
         Event::Request(_, command) => Event::Request(node, command.clone()),
         Event::Read(_, key, mode) => Event::Read(node, key.clone(), *mode),

@@ -10,7 +10,7 @@ use crate::search::recovery::run::{Family, Run};
 
 /// The invariants of the unchanged protocol that do not hold at the end of a run.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash)]
-pub struct Warnings {
+pub struct NearViolationWarnings {
     /// The simulator has recorded a violation, of an invariant that does not decide the verdict.
     has_violated_helper: bool,
     /// A node that lacks a committed entry or the decided value can come to lead.
@@ -21,10 +21,10 @@ pub struct Warnings {
     has_falling_terms: bool,
 }
 
-impl Warnings {
-    pub fn of(run: &Run) -> Warnings {
+impl NearViolationWarnings {
+    pub fn of(run: &Run) -> NearViolationWarnings {
         let mut raft_leaders = rafts(run).filter(|raft| run.leads(raft.id));
-        Warnings {
+        NearViolationWarnings {
             has_violated_helper: !run.sim.safety().violations.is_empty(),
             can_lose_commit: nodes_lacking_commits(run).iter().any(|node| can_win(run, node)),
             overestimates_copies: raft_leaders.any(|leader| overestimates_copies(run, leader)),

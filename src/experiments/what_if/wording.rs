@@ -18,22 +18,22 @@ impl Session {
 
 /// The verdict on safety, as in "violated: … (Leader Completeness)".
 pub(crate) fn safety_verdict(verdict: &SearchResult, catalog: &MessageCatalog) -> String {
-    match &verdict.finding {
+    match &verdict.failing_run {
         Some(finding) => describe_failure(finding, catalog),
         None if verdict.steps == 0 => catalog.get("what-if.unchecked").into(),
-        None => catalog.fill("what-if.no-violation", &count_arguments(verdict)),
+        None => catalog.fill("what-if.no-violation", &run_and_step_counts(verdict)),
     }
 }
 
 /// The verdict on progress, as in "stuck: …".
 pub(crate) fn progress_verdict(report: &WhatIfReport, catalog: &MessageCatalog) -> String {
     let verdict = &report.progress;
-    if let Some(finding) = &verdict.finding {
+    if let Some(finding) = &verdict.failing_run {
         return describe_failure(finding, catalog);
     }
     if verdict.runs > 0 {
         let key = if report.has_timer_bug { "what-if.ignores-clock" } else { "what-if.never-stuck" };
-        return catalog.fill(key, &count_arguments(verdict));
+        return catalog.fill(key, &run_and_step_counts(verdict));
     }
 
     let ended_without_trial = verdict.is_final && verdict.steps > 0;
@@ -46,15 +46,15 @@ pub(crate) fn describe_failure(finding: &FailingRun, catalog: &MessageCatalog) -
     let text = match &finding.failure {
         Failure::Violation(harm) => describe_violation(finding, &harm.text, catalog),
         Failure::NotLinearizable(history) => describe_violation(finding, &clients::verdict(history), catalog),
-        Failure::WrongStep => catalog.fill("try.wrong-step", &[("step", finding.events.len().into())]),
-        Failure::Stuck { obstacle, down, .. } => {
+        Failure::ServerBrokeRule => catalog.fill("try.wrong-step", &[("step", finding.events.len().into())]),
+        Failure::Stuck { reason: obstacle, down, .. } => {
             let key = if down.is_empty() { "what-if.stuck-all-up" } else { "what-if.stuck" };
             let obstacle = catalog.format(&describe_obstacle(*obstacle));
             catalog.fill(key, &[("what", obstacle.into()), ("down", (*down).into())])
         }
     };
 
-    if finding.is_baseline {
+    if finding.fails_without_change {
         return catalog.fill("what-if.baseline", &[("verdict", text.into())]);
     }
     text
@@ -72,8 +72,10 @@ fn describe_obstacle(obstacle: StuckReason) -> UiText {
     match obstacle {
         StuckReason::NoLeader => UiText::plain("what-if.no-leader"),
         StuckReason::NoCommit(leader) => UiText::plain("what-if.no-commit").with("node", leader),
-        StuckReason::LeftBehind(nodes) => UiText::plain("what-if.left-behind").with("nodes", nodes),
-        StuckReason::JointForever(leader) => UiText::plain("what-if.joint-forever").with("node", leader),
+        StuckReason::NeverLearn(nodes) => UiText::plain("what-if.left-behind").with("nodes", nodes),
+        StuckReason::StaysInJointConfiguration(leader) => {
+            UiText::plain("what-if.joint-forever").with("node", leader)
+        }
         StuckReason::NoDecision => UiText::plain("what-if.no-decision"),
         StuckReason::InDoubt(nodes) => UiText::plain("what-if.in-doubt").with("nodes", nodes),
         StuckReason::NeedlessAbort => UiText::plain("what-if.needless-abort"),
@@ -81,7 +83,7 @@ fn describe_obstacle(obstacle: StuckReason) -> UiText {
 }
 
 /// The numbers of runs and steps, with thousands separators.
-pub(crate) fn count_arguments(verdict: &SearchResult) -> [(&'static str, Datum); 3] {
+pub(crate) fn run_and_step_counts(verdict: &SearchResult) -> [(&'static str, Datum); 3] {
     [("count", verdict.runs.into()), ("runs", thousands(verdict.runs)), ("steps", thousands(verdict.steps))]
 }
 

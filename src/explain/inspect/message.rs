@@ -1,6 +1,6 @@
 //! The fields of a message, each beside the receiver's value that it is compared with.
 
-use super::{Guide, Prediction, ValueWriter, Variable};
+use super::{DeliveryPrediction, Guide, ValueWriter, Variable};
 use crate::i18n::MessageCatalog;
 use crate::model::{AnyEnvelope, AnyInFlight, Datum, NodeSet, Profile, UiText};
 use crate::protocol::classify::is_heartbeat;
@@ -20,7 +20,7 @@ pub struct MessageReport {
     /// Its fields, in the paper's order.
     pub fields: Vec<FieldRow>,
     /// What the receiver would do. `None` if that is for the learner to say.
-    pub prediction: Option<Prediction>,
+    pub prediction: Option<DeliveryPrediction>,
 }
 
 /// One field of a message.
@@ -38,37 +38,37 @@ pub struct FieldRow {
 #[derive(Clone, Debug)]
 pub struct Comparison {
     /// The receiver's value.
-    pub own: Variable,
+    pub receiver_variable: Variable,
     /// The relation of the two values. It never says what the receiver does, since a bug may skip the check.
-    pub result: Option<(Mark, UiText)>,
+    pub result: Option<(CheckResult, UiText)>,
 }
 
 /// What a comparison means to a correct node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Mark {
+pub enum CheckResult {
     /// The message passes a check.
     Passes,
     /// It fails one, so a correct node rejects or ignores it.
     Fails,
     /// The relation matters, but it is not a check.
-    Neutral,
+    NotACheck,
 }
 
 impl Comparison {
     pub(super) fn with(label: impl Into<UiText>, value: impl Into<Datum>) -> Comparison {
-        Comparison { own: Variable::new(label, value), result: None }
+        Comparison { receiver_variable: Variable::new(label, value), result: None }
     }
 
     pub(super) fn passes(self, relation: impl Into<UiText>) -> Comparison {
-        Comparison { result: Some((Mark::Passes, relation.into())), ..self }
+        Comparison { result: Some((CheckResult::Passes, relation.into())), ..self }
     }
 
     pub(super) fn fails(self, relation: impl Into<UiText>) -> Comparison {
-        Comparison { result: Some((Mark::Fails, relation.into())), ..self }
+        Comparison { result: Some((CheckResult::Fails, relation.into())), ..self }
     }
 
     pub(super) fn notes(self, relation: impl Into<UiText>) -> Comparison {
-        Comparison { result: Some((Mark::Neutral, relation.into())), ..self }
+        Comparison { result: Some((CheckResult::NotACheck, relation.into())), ..self }
     }
 }
 
@@ -86,9 +86,9 @@ impl MessageReport {
         }
 
         // A rule may look at something that no field is compared with, such as a lease.
-        let prediction = Prediction::of(flight, history);
+        let prediction = DeliveryPrediction::of(flight, history);
         let mut results = fields.iter().filter_map(|field| field.comparison.as_ref()?.result.as_ref());
-        if !results.any(|(mark, _)| *mark == Mark::Fails)
+        if !results.any(|(mark, _)| *mark == CheckResult::Fails)
             && let Some(rule) = prediction.refusing_rule()
         {
             let check =
@@ -103,7 +103,7 @@ impl MessageReport {
     }
 
     /// Removes everything that tells what the receiver will do.
-    pub(crate) fn keep_only_fields(&mut self) {
+    pub(crate) fn hide_predictions(&mut self) {
         self.prediction = None;
         self.fields.retain(|field| field.name != SENDER);
         for field in &mut self.fields {
@@ -118,13 +118,13 @@ impl MessageReport {
 }
 
 /// The fields of a message that was sent to these nodes, as one line for an exercise.
-pub(crate) fn fields_only(
+pub(crate) fn fields_line(
     message: &dyn AnyEnvelope,
     receivers: NodeSet,
     profile: &Profile,
     catalog: &MessageCatalog,
 ) -> String {
-    let writer = ValueWriter::ample(catalog);
+    let writer = ValueWriter::with_default_limit(catalog);
     let fields = (Guide::of(profile).fields)(message);
     let texts = fields.iter().map(|(name, value)| format!("{} {}", camel_case(name), writer.value(value)));
 

@@ -14,7 +14,7 @@ pub struct NodeReport {
     /// What it would restart with.
     pub on_disk: Vec<Variable>,
     /// Values that belong on disk, but that a faulty node has only in memory.
-    pub unsaved: Vec<Variable>,
+    pub not_persisted: Vec<Variable>,
     /// Its volatile state.
     pub in_memory: Vec<Variable>,
 }
@@ -41,10 +41,10 @@ impl NodeReport {
         let guide = Guide::of(node.profile);
         let on_disk = (guide.persistent)(&rebooted(&node, cluster));
 
-        let mut unsaved = if node.up { (guide.persistent)(&node) } else { Vec::new() };
-        unsaved.retain(|variable| !on_disk.contains(variable));
+        let mut not_persisted = if node.up { (guide.persistent)(&node) } else { Vec::new() };
+        not_persisted.retain(|variable| !on_disk.contains(variable));
 
-        NodeReport { node: id, is_up: node.up, on_disk, unsaved, in_memory: (guide.volatile)(&node) }
+        NodeReport { node: id, is_up: node.up, on_disk, not_persisted, in_memory: (guide.volatile)(&node) }
     }
 }
 

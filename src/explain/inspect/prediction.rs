@@ -1,6 +1,6 @@
 //! What the receiver of a message would do with it now. The real handler runs on a copy of the cluster.
 
-use crate::explain::step::{Form, Sentence, StepDescription, Weight};
+use crate::explain::step::{Sentence, SentenceLength, StepDescription, Weight};
 use crate::i18n::MessageCatalog;
 use crate::model::{AnyInFlight, Event, Rule, UiText};
 use crate::protocol::classify::is_rejection;
@@ -9,15 +9,15 @@ use crate::sim::{Refusal, Simulation, Step};
 
 /// The result of delivering a message now.
 #[derive(Clone, Debug)]
-pub struct Prediction {
+pub struct DeliveryPrediction {
     /// The description of the delivery, or why the message cannot arrive.
     result: Result<Box<StepDescription>, UiText>,
     /// The milliseconds until the message is due, if its link is slow.
     delay_ms: Option<u64>,
 }
 
-impl Prediction {
-    pub(super) fn of(flight: &AnyInFlight, history: &History) -> Prediction {
+impl DeliveryPrediction {
+    pub(super) fn of(flight: &AnyInFlight, history: &History) -> DeliveryPrediction {
         let mut copy = history.cluster().fork();
         let result = match deliver(flight, &mut *copy) {
             Ok(step) => Ok(Box::new(StepDescription::of_preview(history, &step, &*copy))),
@@ -28,7 +28,7 @@ impl Prediction {
         let link = (flight.message.from(), flight.message.to());
         let is_slow = facts.slow_links.iter().any(|(slowed, _)| *slowed == link);
         let is_waiting = is_slow && !flight.held && flight.due > facts.time;
-        Prediction { result, delay_ms: is_waiting.then(|| flight.due - facts.time) }
+        DeliveryPrediction { result, delay_ms: is_waiting.then(|| flight.due - facts.time) }
     }
 
     /// The step that the receiver would take. `None` if the message cannot arrive.
@@ -40,7 +40,7 @@ impl Prediction {
     pub fn headline(&self, catalog: &MessageCatalog) -> String {
         match &self.result {
             Ok(description) => {
-                let outcome = description.main().outcome(Form::Full).render(catalog);
+                let outcome = description.main_statement().outcome(SentenceLength::Full).render(catalog);
                 catalog.fill("inspect.if-it-arrives", &[("outcome", outcome.into())])
             }
             Err(obstacle) => catalog.format(obstacle),
@@ -50,12 +50,12 @@ impl Prediction {
     /// The sentences that may follow the headline: its cause, what else the receiver would change, and any delay.
     pub fn details(&self, catalog: &MessageCatalog) -> Vec<String> {
         let Ok(description) = &self.result else { return Vec::new() };
-        let main = description.main();
+        let main = description.main_statement();
 
         let mut sentences: Vec<Sentence> = main.cause().into_iter().collect();
         for other in description.statements() {
             if !std::ptr::eq(other, main) && other.weight >= Weight::Change {
-                sentences.push(other.outcome(Form::Brief));
+                sentences.push(other.outcome(SentenceLength::Brief));
             }
         }
 
@@ -66,13 +66,13 @@ impl Prediction {
 
     /// The rule by which the receiver would rightly refuse the request.
     pub(super) fn refusing_rule(&self) -> Option<&'static Rule> {
-        let description = self.result.as_ref().ok().filter(|_| !self.is_faulty())?;
+        let description = self.result.as_ref().ok().filter(|_| !self.breaks_rule_or_guarantee())?;
         let refuses = description.step.sent.iter().any(|reply| is_rejection(&**reply));
         description.actions.last()?.rule.filter(|_| refuses)
     }
 
     /// Whether the receiver would break a rule or violate a guarantee.
-    pub(crate) fn is_faulty(&self) -> bool {
+    pub(crate) fn breaks_rule_or_guarantee(&self) -> bool {
         self.step().is_some_and(|step| step.breaks_rule() || !step.is_correct())
     }
 }

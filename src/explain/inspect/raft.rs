@@ -155,7 +155,7 @@ fn compare_previous_index(index: u64, raft: &Raft) -> Comparison {
 
 fn compare_previous_term(message: &dyn AnyEnvelope, raft: &Raft) -> Option<Comparison> {
     let own = term_at(number(message, "prev_log_index")?, raft)?;
-    let is_equal = own.own.value == message.field("prev_log_term")?;
+    let is_equal = own.receiver_variable.value == message.field("prev_log_term")?;
     Some(if is_equal {
         own.passes("inspect.check.terms-match")
     } else {

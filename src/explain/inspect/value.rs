@@ -16,10 +16,10 @@ pub(crate) struct ValueWriter<'a> {
 
 impl<'a> ValueWriter<'a> {
     /// The number of items where room is not short.
-    pub const AMPLE_ITEMS: usize = 16;
+    pub const DEFAULT_MAX_ITEMS: usize = 16;
 
-    pub fn ample(catalog: &'a MessageCatalog) -> ValueWriter<'a> {
-        ValueWriter { catalog, max_items: Self::AMPLE_ITEMS }
+    pub fn with_default_limit(catalog: &'a MessageCatalog) -> ValueWriter<'a> {
+        ValueWriter { catalog, max_items: Self::DEFAULT_MAX_ITEMS }
     }
 
     /// A label, a colon and a text.

@@ -46,23 +46,23 @@ static COUNTS: &Citations = &[
 
 /// How an injected bug bears on a step in which it has not acted.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum ChangedCheck {
+pub(crate) enum CheckChangedByBug {
     /// The node has not made the usual check, which would have led to the same result.
     Skipped(&'static InjectedBug),
     /// The node relies on a count that includes this node's reply to an earlier term or ballot.
-    Miscounted(&'static InjectedBug, NodeId),
+    CountsStaleReply(&'static InjectedBug, NodeId),
 }
 
-impl ChangedCheck {
+impl CheckChangedByBug {
     /// The changed check behind a rule of a step that follows `previous`. `facts` gives the state after the step, and is
     /// called only if it matters.
-    pub fn behind(
+    pub fn of_rule_in_step(
         rule: &Rule,
         step: &Step,
         history: &History,
         previous: MomentId,
         facts: impl FnOnce() -> Facts,
-    ) -> Option<ChangedCheck> {
+    ) -> Option<CheckChangedByBug> {
         let checks = cited_by(rule, CHECKS);
         let counts = cited_by(rule, COUNTS);
         if checks.is_empty() && counts.is_empty() {
@@ -74,19 +74,19 @@ impl ChangedCheck {
             && let Some(reply) = step.message.as_deref()
             && let Some(sender) = miscounted_sender(bug, reply.to(), history, previous)
         {
-            return Some(ChangedCheck::Miscounted(bug, sender));
+            return Some(CheckChangedByBug::CountsStaleReply(bug, sender));
         }
-        changing_bug(rule, checks, &facts).map(ChangedCheck::Skipped)
+        changing_bug(rule, checks, &facts).map(CheckChangedByBug::Skipped)
     }
 
     /// Whether an injected bug has removed or replaced the check of this rule. A secret one may have changed any.
-    pub fn includes(check: &Rule, facts: &Facts) -> bool {
+    pub fn affects_rule(check: &Rule, facts: &Facts) -> bool {
         facts.config.hides_bugs || changing_bug(check, &[check], facts).is_some()
     }
 
     /// The name of the bug.
     pub fn bug_name(self) -> String {
-        let (ChangedCheck::Skipped(bug) | ChangedCheck::Miscounted(bug, _)) = self;
+        let (CheckChangedByBug::Skipped(bug) | CheckChangedByBug::CountsStaleReply(bug, _)) = self;
         bug.name.into()
     }
 }
@@ -133,7 +133,7 @@ fn changing_bug(rule: &Rule, checks: &[&Rule], facts: &Facts) -> Option<&'static
         }
         // A timer bug replaces a line, but keeps its check.
         for bug in facts.injected_bugs.iter().filter(|bug| !bug.is_timer_bug()) {
-            if line.change(bug.name).is_some_and(|change| change.removes) {
+            if line.change_by_bug(bug.name).is_some_and(|change| change.removes_line) {
                 return Some(bug);
             }
         }

@@ -6,31 +6,31 @@
 //! A step records a *reason* for each rule that its node followed or that an injected bug broke, and each line of the
 //! pseudocode names the rules that it stands for.
 
-use super::{Handler, Line, LineId, Pseudocode, is_set};
+use super::{Handler, Line, LineId, Pseudocode, is_option_set};
 use crate::model::rule::EXPECTED_RULE_TEXT;
 use crate::model::{AdminCommand, AnyEnvelope, Config, Datum, Event, Profile, Reason};
 use crate::protocol::classify::is_rejection;
 use crate::sim::Step;
 
-/// After the type in [`Line::sends`], this restricts the line to replies that grant or accept something.
+/// After the type in [`Line::sent_message`], this restricts the line to replies that grant or accept something.
 const ONLY_IF_POSITIVE: &str = " yes";
 
 /// What a step did, in terms of the pseudocode.
 #[derive(Clone, Debug, Default)]
 pub struct StepTrace {
     /// The index of the handler of the step's event.
-    pub handler: Option<usize>,
+    pub handler_index: Option<usize>,
     /// The lines that acted. One that acted several times has several marks.
-    pub marks: Vec<Mark>,
+    pub executed_lines: Vec<ExecutedLine>,
     /// The injected bugs that changed the step, each with the index of the handler in which it did.
-    pub bugs: Vec<(usize, &'static str)>,
+    pub bugs_by_handler: Vec<(usize, &'static str)>,
     /// The names of recorded rules that no handler explains. Empty for the protocol's own nodes.
-    pub unexplained: Vec<&'static str>,
+    pub rules_without_line: Vec<&'static str>,
 }
 
 /// A line that acted.
 #[derive(Clone, Debug)]
-pub struct Mark {
+pub struct ExecutedLine {
     /// Its position.
     pub line: LineId,
     /// The values that it worked with, for its note.
@@ -39,18 +39,18 @@ pub struct Mark {
 
 impl StepTrace {
     /// Whether the handler with this index took part in the step.
-    pub fn includes(&self, handler: usize) -> bool {
-        let mut marked_lines = self.marks.iter().map(|mark| mark.line);
-        self.handler == Some(handler)
+    pub fn ran_handler(&self, handler: usize) -> bool {
+        let mut marked_lines = self.executed_lines.iter().map(|mark| mark.line);
+        self.handler_index == Some(handler)
             || marked_lines.any(|(index, _)| index == handler)
-            || self.bugs.iter().any(|(index, _)| *index == handler)
+            || self.bugs_by_handler.iter().any(|(index, _)| *index == handler)
     }
 }
 
 impl Pseudocode {
     /// The handlers and lines that a step ran in a cluster with this configuration.
     pub fn trace(&self, step: &Step, profile: &Profile, config: &Config) -> StepTrace {
-        let mut trace = StepTrace { handler: self.handler_of(step), ..StepTrace::default() };
+        let mut trace = StepTrace { handler_index: self.handler_of(step), ..StepTrace::default() };
         for reason in &step.reasons {
             // An expected rule is one that an external node did not follow.
             let is_only_expected = reason.text_name == EXPECTED_RULE_TEXT;
@@ -65,7 +65,7 @@ impl Pseudocode {
             }
         }
 
-        if let Some(handler) = trace.handler {
+        if let Some(handler) = trace.handler_index {
             self.trace_outputs(&mut trace, handler, step, profile, config);
         }
         trace
@@ -82,20 +82,20 @@ impl Pseudocode {
     ) {
         for (number, line) in self.handlers[handler].lines.iter().enumerate() {
             let sent = sent_by(line, step);
-            let has_answered = line.answers && !step.acknowledged.is_empty();
-            if (sent.is_some() || has_answered) && is_set(&line.option, profile, config) {
+            let has_answered = line.answers_client && !step.acknowledged.is_empty();
+            if (sent.is_some() || has_answered) && is_option_set(&line.option, profile, config) {
                 let mut values = rule_values(line, step);
                 if let Some(message) = sent {
                     values.extend(message.fields());
                 }
-                trace.marks.push(Mark { line: (handler, number), values });
+                trace.executed_lines.push(ExecutedLine { line: (handler, number), values });
             }
         }
     }
 
     /// The index of the handler for an event, given in the words of scripts.
     fn handler_on(&self, event: &str) -> Option<usize> {
-        self.handlers.iter().position(|handler| handler.on.iter().any(|handled| handled == event))
+        self.handlers.iter().position(|handler| handler.events.iter().any(|handled| handled == event))
     }
 
     /// The index of the handler for the event of a step.
@@ -127,8 +127,8 @@ impl Pseudocode {
 
     /// The handlers that may run in a step: that of its event, then the shared ones.
     fn candidates(&self, trace: &StepTrace) -> impl Iterator<Item = usize> + Clone {
-        let shared = (0..self.handlers.len()).filter(|index| self.handlers[*index].shared);
-        trace.handler.into_iter().chain(shared)
+        let shared = (0..self.handlers.len()).filter(|index| self.handlers[*index].runs_in_other_events);
+        trace.handler_index.into_iter().chain(shared)
     }
 
     /// Marks the lines that stand for the rule of a reason.
@@ -136,7 +136,7 @@ impl Pseudocode {
         let rule = reason.rule.name;
         let found = self.candidates(trace).find(|index| self.handlers[*index].explains(rule));
         let Some(index) = found else {
-            trace.unexplained.push(rule);
+            trace.rules_without_line.push(rule);
             return;
         };
 
@@ -148,10 +148,12 @@ impl Pseudocode {
         let is_granted = !step.message.as_deref().is_some_and(is_rejection);
         for (number, line) in self.handlers[index].lines.iter().enumerate() {
             if line.has_rule(rule)
-                && line.sends.is_empty()
+                && line.sent_message.is_empty()
                 && line.granted.is_none_or(|granted| granted == is_granted)
             {
-                trace.marks.push(Mark { line: (index, number), values: reason.arguments.clone() });
+                trace
+                    .executed_lines
+                    .push(ExecutedLine { line: (index, number), values: reason.arguments.clone() });
             }
         }
     }
@@ -164,20 +166,20 @@ impl Pseudocode {
             .collect();
 
         // Prefer the handler of the event, then one whose changed line has the reason's rule, then any.
-        let of_event = trace.handler.filter(|index| changed.contains(index));
+        let of_event = trace.handler_index.filter(|index| changed.contains(index));
         let with_rule = changed.iter().copied().find(|index| {
             self.handlers[*index].changed_lines(bug).any(|line| line.has_rule(reason.rule.name))
         });
         match of_event.or(with_rule).or(changed.first().copied()) {
-            Some(index) => trace.bugs.push((index, bug)),
-            None => trace.unexplained.push(reason.rule.name),
+            Some(index) => trace.bugs_by_handler.push((index, bug)),
+            None => trace.rules_without_line.push(reason.rule.name),
         }
     }
 }
 
 impl Handler {
     fn changed_lines(&self, bug: &'static str) -> impl Iterator<Item = &Line> {
-        self.lines.iter().filter(move |line| line.change(bug).is_some())
+        self.lines.iter().filter(move |line| line.change_by_bug(bug).is_some())
     }
 
     /// Whether this rule stops the handler, but the step has also run the handler further. Only that run is shown.
@@ -189,7 +191,7 @@ impl Handler {
     /// Whether the handler has a line for a rule, or is known to record it without one.
     fn explains(&self, rule: &str) -> bool {
         self.lines.iter().any(|line| line.has_rule(rule))
-            || self.ignores.iter().any(|ignored| ignored == rule)
+            || self.rules_without_line.iter().any(|ignored| ignored == rule)
     }
 }
 
@@ -217,10 +219,10 @@ fn sends(line: &Line, message: &dyn AnyEnvelope) -> bool {
     let script_name = kind.script_name;
     let outcome_field = kind.outcome_field;
 
-    match line.sends.strip_suffix(ONLY_IF_POSITIVE) {
+    match line.sent_message.strip_suffix(ONLY_IF_POSITIVE) {
         Some(name) => {
             name == script_name && message.field(outcome_field).is_some_and(|answer| answer.is_truthy())
         }
-        None => line.sends == script_name,
+        None => line.sent_message == script_name,
     }
 }

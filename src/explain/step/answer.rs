@@ -7,13 +7,13 @@
 
 use super::sentence::reference_catalog;
 use super::statement::Detail;
-use super::{Form, Sentence, Statement};
+use super::{Sentence, SentenceLength, Statement};
 use crate::model::UiText;
 
 impl Statement {
     /// The question why the node did this, if it is worth one.
-    pub fn question(&self, protocol: &str) -> Option<UiText> {
-        if self.is_bug {
+    pub fn why_question(&self, protocol: &str) -> Option<UiText> {
+        if self.is_caused_by_bug {
             let name = String::from(self.bug?.name);
             return Some(UiText::plain("question.bug").with("name", name).with("node", self.node()));
         }
@@ -26,7 +26,7 @@ impl Statement {
     }
 
     /// Why the node did this, for a reader who looks back at the step with this number.
-    pub fn answer(&self, step: u64) -> Vec<UiText> {
+    pub fn why_answer(&self, step: u64) -> Vec<UiText> {
         let sentences = match self.past_tense() {
             Some(key) => vec![self.sentence(key).text],
             None => self.retelling(),
@@ -44,21 +44,21 @@ impl Statement {
     }
 
     /// The statement as whole sentences, for an answer about a step that would happen.
-    pub fn texts(&self) -> Vec<UiText> {
+    pub fn hypothetical_sentences(&self) -> Vec<UiText> {
         self.quotation("why.quoted", self.consequence())
     }
 
     /// The statement as whole sentences about an earlier step. Its usual consequence is no part of the reason.
     fn retelling(&self) -> Vec<UiText> {
         // An answer about a bug has already named the step.
-        let frame = if self.is_bug { "why.quoted" } else { "why.in-step" };
+        let frame = if self.is_caused_by_bug { "why.quoted" } else { "why.in-step" };
         let is_particular = !matches!(self.consequence, Detail::Usual);
         self.quotation(frame, self.consequence().filter(|_| is_particular))
     }
 
     /// The outcome inside the sentence with the key `frame`, the cause, and a consequence.
     fn quotation(&self, frame: &'static str, consequence: Option<Sentence>) -> Vec<UiText> {
-        let outcome = self.outcome(Form::Full);
+        let outcome = self.outcome(SentenceLength::Full);
         if !outcome.is_clause {
             return vec![outcome.text];
         }

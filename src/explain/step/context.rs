@@ -17,12 +17,12 @@ use std::iter::successors;
 pub(crate) struct StepContext<'a> {
     pub history: &'a History,
     /// The moment at which the step begins.
-    pub previous: MomentId,
+    pub moment_before: MomentId,
     pub step: &'a Step,
     /// The safety history before the step.
-    pub earlier: &'a SafetyHistory,
+    pub safety_before: &'a SafetyHistory,
     /// The cluster after the step.
-    pub cluster: &'a dyn Simulation,
+    pub cluster_after: &'a dyn Simulation,
 }
 
 /// How a node lost something that it should have kept.
@@ -40,7 +40,8 @@ impl<'a> StepContext<'a> {
     /// The moments before the step, the latest first.
     pub(super) fn past(&self) -> impl Iterator<Item = (MomentId, &'a Moment)> + use<'a> {
         let history = self.history;
-        let path = successors(Some(self.previous), move |id| history.moment(*id).map(|moment| moment.parent));
+        let path =
+            successors(Some(self.moment_before), move |id| history.moment(*id).map(|moment| moment.parent));
         path.filter_map(move |id| Some((id, history.moment(id)?)))
     }
 
@@ -72,7 +73,7 @@ impl<'a> StepContext<'a> {
         matches: impl Fn(&dyn AnyEnvelope) -> bool,
     ) -> Vec<&'a dyn AnyEnvelope> {
         let earlier = self.since_sent(node, matches).into_iter().rev().map(|(_, moment)| moment);
-        let timeline = Timeline::through(self.history, self.previous);
+        let timeline = Timeline::through(self.history, self.moment_before);
 
         let mut received: Vec<&'a dyn AnyEnvelope> = Vec::new();
         for moment in earlier {
@@ -93,7 +94,7 @@ impl<'a> StepContext<'a> {
     /// Whether a later message of the same sender has arrived before this step's.
     pub(super) fn is_overtaken(&self) -> bool {
         let Some(message) = self.step.message.as_deref() else { return false };
-        let timeline = Timeline::through(self.history, self.previous);
+        let timeline = Timeline::through(self.history, self.moment_before);
         let in_flight =
             self.past().map(|(_, moment)| moment).take_while(|moment| moment.step > message.sent_in_step());
 
@@ -107,7 +108,7 @@ impl<'a> StepContext<'a> {
     /// Replays the step that sent a message.
     pub(super) fn replay_sending(&self, message: &dyn AnyEnvelope) -> Option<Step> {
         self.history
-            .step_to(Timeline::through(self.history, self.previous).moment_id(message.sent_in_step())?)
+            .step_to(Timeline::through(self.history, self.moment_before).moment_id(message.sent_in_step())?)
     }
 
     /// A node's state just before its latest crash.
@@ -135,10 +136,10 @@ impl<'a> StepContext<'a> {
 
     /// Whether a bug is injected, or `None` if that is secret.
     pub(super) fn has_bug(&self, bug: &InjectedBug) -> Option<bool> {
-        if self.cluster.config().hides_bugs {
+        if self.cluster_after.config().hides_bugs {
             None
         } else {
-            Some(self.cluster.facts_without_messages().injected_bugs.contains(&bug))
+            Some(self.cluster_after.facts_without_messages().injected_bugs.contains(&bug))
         }
     }
 }
@@ -169,7 +170,7 @@ impl<'a> StepDescriber<'a> {
     }
 
     /// The description of the step that led to a moment.
-    pub fn read(&mut self, moment: MomentId) -> Option<StepDescription> {
+    pub fn describe(&mut self, moment: MomentId) -> Option<StepDescription> {
         let parent = self.history.moment(moment)?.parent;
 
         // Continue from the previous step if that is the parent, and otherwise jump there.
@@ -181,13 +182,19 @@ impl<'a> StepDescriber<'a> {
         let earlier = reader.cluster().safety().clone();
         let step = reader.move_to(self.history, moment)?;
         self.position = Some(Position { reader, moment, step, earlier });
-        Some(StepDescription::of(&self.scene()?))
+        Some(StepDescription::of(&self.last_context()?))
     }
 
     /// The surroundings of the step that was read last.
-    pub fn scene(&self) -> Option<StepContext<'_>> {
+    pub fn last_context(&self) -> Option<StepContext<'_>> {
         let Position { reader, moment, step, earlier } = self.position.as_ref()?;
-        let previous = self.history.moment(*moment)?.parent;
-        Some(StepContext { history: self.history, previous, step, earlier, cluster: reader.cluster() })
+        let moment_before = self.history.moment(*moment)?.parent;
+        Some(StepContext {
+            history: self.history,
+            moment_before,
+            step,
+            safety_before: earlier,
+            cluster_after: reader.cluster(),
+        })
     }
 }

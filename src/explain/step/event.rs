@@ -1,14 +1,14 @@
 //! Describes an event itself, such as a delivery or a crash, apart from what a node does about it.
 //!
-//! [`statement`] is the form that a description ranks with the node's actions. [`describe`] and [`sent`] are the full
-//! sentences that come before and after those actions.
+//! [`statement`] is the form that a description ranks with the node's actions. [`describe`] and
+//! [`describe_sent_messages`] are the full sentences that come before and after those actions.
 //!
 //! A text is a [`UiText`]: the key of an entry in the message catalog, with named arguments. Message types are matched
 //! by their names in scripts ([`MessageKind::script_name`]).
 
 use super::sentence::{self, reference_catalog};
 use super::statement::Detail;
-use super::{Form, Statement, StepContext, StepDescription, Weight, nodes_where};
+use super::{SentenceLength, Statement, StepContext, StepDescription, Weight, nodes_where};
 use crate::catalog::PROTOCOLS;
 use crate::i18n::MessageCatalog;
 use crate::model::store::is_unsupported_update;
@@ -41,7 +41,7 @@ pub(super) fn is_request(event: &Event) -> bool {
 }
 
 /// The name of a violated guarantee.
-pub(crate) fn guarantee(violation: &Violation) -> UiText {
+pub(crate) fn guarantee_name_key(violation: &Violation) -> UiText {
     UiText::plain(format!("guarantee.{}.name", violation.guarantee))
 }
 
@@ -122,7 +122,7 @@ fn message_statement(step: &Step, message: &dyn AnyEnvelope) -> Statement {
 pub(super) fn explain_loss(description: &mut StepDescription, context: &StepContext<'_>) {
     if context.step.drop_cause == Some(DropCause::ReceiverDown)
         && let Some(message) = context.step.message.as_deref()
-        && context.cluster.facts().is_cut(message.from(), message.to())
+        && context.cluster_after.facts().is_cut(message.from(), message.to())
     {
         description.event.wording.key = "account.cut-off".into();
     }
@@ -151,7 +151,7 @@ pub(super) fn explain_timeout(action: &mut Statement, heartbeat: &MessageKind, c
     else {
         return;
     };
-    let facts = context.cluster.facts();
+    let facts = context.cluster_after.facts();
 
     for flight in facts.messages.iter().filter(|flight| !flight.held) {
         let message = &*flight.message;
@@ -193,7 +193,7 @@ pub(super) fn explain_restart(description: &mut StepDescription, context: &StepC
         _ => {
             // After an ordinary crash, the usual cause is right. Only a bug loses more.
             if let Some(bug) = bug_at(id, context) {
-                restart.cause = Detail::Other(bug.outcome(Form::Full));
+                restart.cause = Detail::Other(bug.outcome(SentenceLength::Full));
             }
         }
     }
@@ -202,7 +202,7 @@ pub(super) fn explain_restart(description: &mut StepDescription, context: &StepC
 /// What an injected bug did in the step that led to a moment.
 fn bug_at(moment: MomentId, context: &StepContext<'_>) -> Option<Statement> {
     let step = context.history.step_to(moment)?;
-    StepDescription::without_run(&step).actions.into_iter().find(|action| action.is_bug)
+    StepDescription::of_step_alone(&step).actions.into_iter().find(|action| action.is_caused_by_bug)
 }
 
 /// Describes the event of a step without its reasons.
@@ -345,7 +345,7 @@ fn built_in_profile(message: &dyn AnyEnvelope) -> Option<&'static Profile> {
 }
 
 /// Refers to a message by its sender, label, receiver and number.
-pub fn about_message(message: &dyn AnyEnvelope, names: &NodeNames) -> UiText {
+pub fn message_reference(message: &dyn AnyEnvelope, names: &NodeNames) -> UiText {
     let label = match built_in_profile(message) {
         Some(profile) => {
             labels::message_label(message, profile, false, &|value| labels::value_in_sentence(value, names))
@@ -364,7 +364,7 @@ pub fn about_message(message: &dyn AnyEnvelope, names: &NodeNames) -> UiText {
 
 /// The values that describe a message in a full sentence, where some labels have a longer form.
 fn sentence_values(message: &dyn AnyEnvelope, names: &NodeNames) -> Vec<(&'static str, Datum)> {
-    let mut values = about_message(message, names).arguments;
+    let mut values = message_reference(message, names).arguments;
     if built_in_profile(message).is_some() {
         for label in nested_texts(&mut values) {
             label.key = format!("{}-whole", label.key).into();
@@ -394,7 +394,7 @@ fn nested_texts<'a>(values: &'a mut [(&'static str, Datum)]) -> impl Iterator<It
 }
 
 /// The messages that a node sends in a step, each once, with its receivers.
-pub(crate) fn sent(step: &Step, catalog: &MessageCatalog) -> Option<String> {
+pub(crate) fn describe_sent_messages(step: &Step, catalog: &MessageCatalog) -> Option<String> {
     if step.sent.is_empty() {
         return None;
     }

@@ -13,8 +13,8 @@ use super::idle::follows_heartbeat;
 use super::order::{Occurrence, TimedSentence, chronological};
 use super::statement::Detail;
 use super::{
-    Form, Impact, Rank, Sentence, Statement, StepContext, StepDescriber, StepDescription, Weight, event,
-    is_idle,
+    Impact, Rank, Sentence, SentenceLength, Statement, StepContext, StepDescriber, StepDescription, Weight,
+    event, is_idle_heartbeat,
 };
 use crate::i18n::MessageCatalog;
 use crate::model::{Event, NodeId, NodeSet, UiText};
@@ -40,30 +40,33 @@ const MAX_IDLE_STEPS: usize = 20_000;
 pub(crate) struct Explanation {
     pub sentences: Vec<Sentence>,
     /// The index of the sentence that matters most.
-    pub outcome: usize,
+    pub main_sentence_index: usize,
     /// The number of the step whose rule words this sentence. It is the first, if several nodes did the same.
     #[cfg(feature = "screen")]
-    pub step: Option<u64>,
+    pub main_step: Option<u64>,
     /// The numbers of all steps that this sentence is about.
     #[cfg(feature = "screen")]
-    pub outcome_steps: Vec<u64>,
+    pub main_sentence_steps: Vec<u64>,
     /// The number of the first step that is explained.
     #[cfg(feature = "screen")]
     pub first_step: u64,
-    /// The [late reporter](StepDescription::late_reporter) of the last step.
+    /// The [late reporter](StepDescription::late_promise_sender) of the last step.
     #[cfg(feature = "screen")]
-    pub late_reporter: Option<NodeId>,
+    pub late_promise_sender: Option<NodeId>,
     /// The short form of that sentence, for a screen that would cut it off.
-    pub gist: Option<Sentence>,
+    pub short_main_sentence: Option<Sentence>,
     /// The index of the sentence to leave out where space is short. Two sentences always stay.
-    pub dispensable: Option<usize>,
+    pub droppable_sentence_index: Option<usize>,
     /// Whether the last sentence names a violation.
     pub ends_with_violation: bool,
 }
 
 impl Explanation {
     /// Explains the latest step after the number `after` that is not an idle heartbeat, or else the last one.
-    pub fn of_latest_news(history: &History, after: u64) -> Option<(Explanation, Vec<StepDescription>)> {
+    pub fn of_latest_non_idle_step(
+        history: &History,
+        after: u64,
+    ) -> Option<(Explanation, Vec<StepDescription>)> {
         let timeline = Timeline::of(history);
         let mut reader = StepDescriber::new(history);
         let current = timeline.current_step_number();
@@ -76,13 +79,13 @@ impl Explanation {
 
         for number in (after + 1..=current).rev().take(MAX_IDLE_STEPS) {
             // Only a replay shows whether a bug acted in an idle step. That is checked for the current step alone.
-            if number != current && is_idle(&timeline, number) {
+            if number != current && is_idle_heartbeat(&timeline, number) {
                 continue;
             }
-            let description = reader.read(timeline.moment_id(number)?)?;
-            if !description.is_idle(&timeline) {
+            let description = reader.describe(timeline.moment_id(number)?)?;
+            if !description.is_idle_heartbeat(&timeline) {
                 let descriptions = vec![description];
-                return Some((Explanation::of(&descriptions, &reader.scene()?), descriptions));
+                return Some((Explanation::of(&descriptions, &reader.last_context()?), descriptions));
             }
         }
         Explanation::with_descriptions(history, 1)
@@ -101,8 +104,9 @@ impl Explanation {
 
         let moments =
             (first..=timeline.current_step_number()).filter_map(|number| timeline.moment_id(number));
-        let descriptions: Vec<StepDescription> = moments.filter_map(|moment| reader.read(moment)).collect();
-        Some((Explanation::of(&descriptions, &reader.scene()?), descriptions))
+        let descriptions: Vec<StepDescription> =
+            moments.filter_map(|moment| reader.describe(moment)).collect();
+        Some((Explanation::of(&descriptions, &reader.last_context()?), descriptions))
     }
 
     /// Explains consecutive steps, the last of which has led to this scene.
@@ -120,20 +124,21 @@ impl Explanation {
             #[cfg(feature = "screen")]
             first_step: descriptions[0].step.number,
             #[cfg(feature = "screen")]
-            late_reporter: descriptions.last().and_then(StepDescription::late_reporter),
+            late_promise_sender: descriptions.last().and_then(StepDescription::late_promise_sender),
             ..selection.explain(violation, descriptions)
         }
     }
 
     /// The whole text, followed by ever shorter versions for where space is short.
-    pub fn versions(&self, catalog: &MessageCatalog) -> Vec<String> {
+    pub fn ever_shorter_texts(&self, catalog: &MessageCatalog) -> Vec<String> {
         let without = |omitted: Option<usize>| {
             let kept = self.sentences.iter().enumerate().filter(|(index, _)| Some(*index) != omitted);
             catalog.join_sentences(kept.map(|(_, sentence)| sentence.render(catalog)))
         };
-        let outcomes = self.sentences.get(self.outcome).into_iter().chain(&self.gist);
+        let outcomes =
+            self.sentences.get(self.main_sentence_index).into_iter().chain(&self.short_main_sentence);
 
-        let mut versions = vec![without(None), without(self.dispensable)];
+        let mut versions = vec![without(None), without(self.droppable_sentence_index)];
         versions.extend(outcomes.map(|outcome| outcome.render(catalog)));
         versions.dedup();
         versions
@@ -195,7 +200,7 @@ impl<'a> Selection<'a> {
         let ends_with_violation = violation.is_some();
         let consequence = main.consequence().map(|consequence| TimedSentence::of(consequence, main));
         let (usual_consequence, specific_consequence) = match main.consequence {
-            Detail::Usual => (consequence.filter(|_| !main.is_bug), None),
+            Detail::Usual => (consequence.filter(|_| !main.is_caused_by_bug), None),
             _ => (None, consequence),
         };
 
@@ -207,7 +212,7 @@ impl<'a> Selection<'a> {
         let has_cause = cause.is_some();
 
         // A reply to a client joins the outcome if it can, and then needs no sentence of its own.
-        let mut outcome = main.outcome(if is_crowded { Form::Brief } else { Form::Full });
+        let mut outcome = main.outcome(if is_crowded { SentenceLength::Brief } else { SentenceLength::Full });
         let mut replies =
             replies_to_clients(descriptions, std::iter::once(main).chain(self.news.iter().copied()));
         if has_caused_reply(main, descriptions) && outcome.can_take_addition() {
@@ -229,13 +234,13 @@ impl<'a> Selection<'a> {
         let place_of = |index| order.iter().position(|other| *other == index);
         Explanation {
             sentences: order.iter().map(|index| chosen[*index].sentence.clone()).collect(),
-            outcome: place_of(0).unwrap_or_default(),
+            main_sentence_index: place_of(0).unwrap_or_default(),
             #[cfg(feature = "screen")]
-            step: main.occurrences.first().map(|occurrence| occurrence.step),
+            main_step: main.occurrences.first().map(|occurrence| occurrence.step),
             #[cfg(feature = "screen")]
-            outcome_steps: main.occurrences.iter().map(|occurrence| occurrence.step).collect(),
-            gist: Some(main.outcome(Form::Short)),
-            dispensable: place_of(dispensable).filter(|_| order.len() == MAX_SENTENCES),
+            main_sentence_steps: main.occurrences.iter().map(|occurrence| occurrence.step).collect(),
+            short_main_sentence: Some(main.outcome(SentenceLength::Short)),
+            droppable_sentence_index: place_of(dispensable).filter(|_| order.len() == MAX_SENTENCES),
             ends_with_violation,
             ..Explanation::default()
         }
@@ -253,7 +258,7 @@ impl<'a> Selection<'a> {
 }
 
 fn brief(statement: &Statement) -> TimedSentence {
-    TimedSentence::of(statement.outcome(Form::Brief), statement)
+    TimedSentence::of(statement.outcome(SentenceLength::Brief), statement)
 }
 
 /// Moves news about nodes that are already named to the end, so that each node gets a sentence before any gets two.
@@ -270,10 +275,10 @@ fn each_node_first<'a>(news: Vec<&'a Statement>, main: &Statement) -> Vec<&'a St
 
 impl StepDescription {
     /// Whether the step belongs to a round of heartbeats and is no news.
-    pub(crate) fn is_idle(&self, timeline: &Timeline<'_>) -> bool {
+    pub(crate) fn is_idle_heartbeat(&self, timeline: &Timeline<'_>) -> bool {
         let number = self.step.number;
         let cannot_arrive = self.step.drop_cause.is_some() && follows_heartbeat(timeline, number);
-        cannot_arrive || (is_idle(timeline, number) && self.main().weight < Weight::Bug)
+        cannot_arrive || (is_idle_heartbeat(timeline, number) && self.main_statement().weight < Weight::Bug)
     }
 }
 
@@ -337,7 +342,7 @@ fn is_implied(other: &Statement, main: &Statement) -> bool {
 fn adds_to(other: &Statement, main: &Statement) -> bool {
     // A node that has just given something up no longer waits for what it was counting.
     let is_of_same_nodes = other.actors().without(main.actors()).is_empty();
-    if other.weight == Weight::Tally && main.weight == Weight::Loss && is_of_same_nodes {
+    if other.weight == Weight::Bookkeeping && main.weight == Weight::Loss && is_of_same_nodes {
         return false;
     }
 
@@ -349,7 +354,7 @@ fn adds_to(other: &Statement, main: &Statement) -> bool {
 /// Whether a statement tells of a rejection among the replies that the main one counts. Even if the node ignores it, its
 /// sender would otherwise seem not to have answered.
 fn counts_against(other: &Statement, main: &Statement, descriptions: &[StepDescription]) -> bool {
-    let is_count = main.weight == Weight::Tally && main.optional("quorum").is_truthy();
+    let is_count = main.weight == Weight::Bookkeeping && main.optional("quorum").is_truthy();
     if !is_count || other.actors() != main.actors() {
         return false;
     }
@@ -361,9 +366,14 @@ fn counts_against(other: &Statement, main: &Statement, descriptions: &[StepDescr
 
 /// Whether only one step replies to clients, and this statement is its main one and the reason for that.
 fn has_caused_reply(main: &Statement, descriptions: &[StepDescription]) -> bool {
-    let mut replying = descriptions.iter().filter(|description| !description.replies.is_empty());
+    let mut replying =
+        descriptions.iter().filter(|description| !description.acknowledged_commands.is_empty());
     let (Some(only), None) = (replying.next(), replying.next()) else { return false };
-    only.has_reply_to(main) && only.main().outcome(Form::Full).says_the_same(&main.outcome(Form::Full))
+    only.has_reply_to(main)
+        && only
+            .main_statement()
+            .outcome(SentenceLength::Full)
+            .says_the_same(&main.outcome(SentenceLength::Full))
 }
 
 /// Names the nodes that replied to a client, if any did. `statements` are the others that will be told.
@@ -372,17 +382,18 @@ fn replies_to_clients<'a>(
     statements: impl Iterator<Item = &'a Statement>,
 ) -> Option<TimedSentence> {
     let replying: Vec<&StepDescription> =
-        descriptions.iter().filter(|description| !description.replies.is_empty()).collect();
+        descriptions.iter().filter(|description| !description.acknowledged_commands.is_empty()).collect();
     let nodes: NodeSet = replying.iter().filter_map(|description| description.step.node).collect();
 
     let text = match replying[..] {
         [] => return None,
         // The outcome may be about another command, so a single reply names its own.
-        [only] if only.replies.len() == 1 && !only.decides_one_value() => {
-            UiText::plain("account.replies.one").with("command", &only.replies[0])
+        [only] if only.acknowledged_commands.len() == 1 && !only.decides_one_value() => {
+            UiText::plain("account.replies.one").with("command", &only.acknowledged_commands[0])
         }
         _ => {
-            let count: usize = replying.iter().map(|description| description.replies.len()).sum();
+            let count: usize =
+                replying.iter().map(|description| description.acknowledged_commands.len()).sum();
             UiText::plain("account.replies.outcome").with("count", count)
         }
     };
@@ -390,13 +401,13 @@ fn replies_to_clients<'a>(
 
     // A reply is the last thing that a node does in its step. It also follows the whole of a series that has led to it.
     let mut occurrences: Vec<Occurrence> =
-        replying.iter().map(|description| Occurrence::in_account(description, usize::MAX)).collect();
+        replying.iter().map(|description| Occurrence::in_description(description, usize::MAX)).collect();
     let steps: BTreeSet<u64> = replying.iter().map(|description| description.step.number).collect();
     let causes =
         statements.filter(|statement| statement.occurrences.iter().any(|at| steps.contains(&at.step)));
     for occurrence in causes.flat_map(|statement| &statement.occurrences) {
         if occurrence.node.is_some_and(|node| nodes.contains(node)) {
-            occurrences.push(Occurrence { index: usize::MAX, ..*occurrence });
+            occurrences.push(Occurrence { statement_index: usize::MAX, ..*occurrence });
         }
     }
     // The first one at each node decides the order of the sentences.
@@ -407,7 +418,7 @@ fn replies_to_clients<'a>(
 /// Names the first guarantee that these steps violate.
 fn first_violation(descriptions: &[StepDescription]) -> Option<TimedSentence> {
     let violation = descriptions.iter().flat_map(|description| &description.step.violations).next()?;
-    let text = UiText::plain("account.violates.outcome").with("kind", event::guarantee(violation));
+    let text = UiText::plain("account.violates.outcome").with("kind", event::guarantee_name_key(violation));
     Some(TimedSentence {
         sentence: Sentence::clause_of(text, Weight::Bug),
         occurrences: vec![Occurrence::LAST],

@@ -14,7 +14,7 @@ const ROUND_STEPS: usize = 3;
 
 /// Whether a step is part of a round of heartbeats and changes nothing. A rejection counts as a change, and so do a
 /// request to catch up and a message that the user drops.
-pub(crate) fn is_idle(timeline: &Timeline<'_>, step: u64) -> bool {
+pub(crate) fn is_idle_heartbeat(timeline: &Timeline<'_>, step: u64) -> bool {
     let Some(moment) = timeline.moment(step) else { return false };
     let summary = &moment.summary;
     let has_changed_state = summary.changed_fields != ChangedFields::default();

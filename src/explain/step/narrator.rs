@@ -20,7 +20,7 @@ mod replication;
 mod two_phase_commit;
 
 #[cfg(feature = "screen")]
-pub(crate) use paxos::is_late_report;
+pub(crate) use paxos::is_about_late_promise;
 
 /// The weights and the wording functions of one protocol.
 pub(super) struct Narrator {
@@ -35,13 +35,13 @@ pub(super) struct Narrator {
     /// The argument that says which entry, slot or transaction a statement is about.
     position: Option<&'static str>,
     /// Chooses more specific wordings, as far as the step alone allows.
-    pub refine: fn(&mut StepDescription),
+    pub refine_wording: fn(&mut StepDescription),
     /// Chooses those wordings that depend on the other nodes or on the past.
     pub add_context: fn(&mut StepDescription, &StepContext<'_>),
     /// Removes or corrects the statements of a phase that its later steps have overtaken.
-    pub update: fn(&mut Vec<Statement>, &StepContext<'_>),
+    pub revise_outdated: fn(&mut Vec<Statement>, &StepContext<'_>),
     /// Relates the statements of a phase to each other, before its explanation is picked from them.
-    pub conclude: fn(&mut Vec<Statement>, &StepContext<'_>),
+    pub relate_statements: fn(&mut Vec<Statement>, &StepContext<'_>),
 }
 
 impl Narrator {
@@ -51,10 +51,10 @@ impl Narrator {
         weights: &[],
         setters: &[],
         position: None,
-        refine: |_| {},
+        refine_wording: |_| {},
         add_context: |_, _| {},
-        update: |_, _| {},
-        conclude: |_, _| {},
+        revise_outdated: |_, _| {},
+        relate_statements: |_, _| {},
     };
 
     /// The narrator of a protocol.
@@ -72,7 +72,7 @@ impl Narrator {
     }
 
     /// Whether a rule is listed as one that sets a field.
-    pub fn sets(&self, rule: &Rule, field: &Field) -> bool {
+    pub fn rule_sets_field(&self, rule: &Rule, field: &Field) -> bool {
         let row = self.setters.iter().find(|(listed, _)| *listed == field);
         row.is_some_and(|(_, rules)| rules.iter().any(|listed| std::ptr::eq(*listed, rule)))
     }
@@ -88,7 +88,7 @@ impl Narrator {
     }
 
     /// The entry, slot or transaction that a statement is about, or the last of them.
-    pub fn position_of(&self, statement: &Statement) -> Option<u64> {
+    pub fn log_position_of(&self, statement: &Statement) -> Option<u64> {
         match statement.optional(self.position?) {
             Datum::Number(position) => Some(*position),
             _ => None,
@@ -96,8 +96,8 @@ impl Narrator {
     }
 
     /// All positions that a statement is about. If there are several, its argument `start` has the first.
-    pub fn span_of(&self, statement: &Statement) -> RangeInclusive<u64> {
-        let last = self.position_of(statement).unwrap_or_default();
+    pub fn log_positions_of(&self, statement: &Statement) -> RangeInclusive<u64> {
+        let last = self.log_position_of(statement).unwrap_or_default();
         if let Datum::Number(first) = statement.optional("start") { *first..=last } else { last..=last }
     }
 

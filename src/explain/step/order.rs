@@ -12,23 +12,24 @@ use std::cmp::Reverse;
 pub(super) struct Occurrence {
     pub step: u64,
     /// The position among the statements of that step.
-    pub index: usize,
+    pub statement_index: usize,
     pub node: Option<NodeId>,
     /// What that step did to its node.
-    pub effect: Impact,
+    pub impact: Impact,
 }
 
 impl Occurrence {
     /// Later than every step.
-    pub const LAST: Occurrence = Occurrence { step: u64::MAX, index: 0, node: None, effect: Impact::None };
+    pub const LAST: Occurrence =
+        Occurrence { step: u64::MAX, statement_index: 0, node: None, impact: Impact::None };
 
     /// The statement with this position in the description of a step.
-    pub fn in_account(description: &StepDescription, index: usize) -> Occurrence {
+    pub fn in_description(description: &StepDescription, statement_index: usize) -> Occurrence {
         Occurrence {
             step: description.step.number,
-            index,
+            statement_index,
             node: description.step.node,
-            effect: description.effect,
+            impact: description.impact,
         }
     }
 }

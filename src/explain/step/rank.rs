@@ -9,7 +9,7 @@ use crate::sim::Step;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Impact {
     /// The node has received an acknowledgment that tells it nothing new.
-    Repetition,
+    RedundantAck,
     None,
     /// The node has refused a request. It may still have noted the request's term.
     Refusal,
@@ -41,7 +41,7 @@ impl Impact {
         match &step.before_and_after {
             _ if is_refusal(step) => Impact::Refusal,
             Some((before, after)) if !before.has_same_state(after) => Impact::Change,
-            Some(_) if step.message.as_deref().is_some_and(is_acknowledgment) => Impact::Repetition,
+            Some(_) if step.message.as_deref().is_some_and(is_acknowledgment) => Impact::RedundantAck,
             _ => Impact::None,
         }
     }
@@ -67,11 +67,11 @@ pub(crate) fn is_refusal(step: &Step) -> bool {
 
 impl Rank {
     pub(super) const LOWEST: Rank =
-        Rank { tier: Tier::Idle, weight: Weight::Ignored, effect: Impact::Repetition };
+        Rank { tier: Tier::Idle, weight: Weight::Ignored, effect: Impact::RedundantAck };
 
     pub fn of(weight: Weight, effect: Impact) -> Rank {
         let tier = match effect {
-            Impact::Repetition if weight < Weight::Change => return Rank::LOWEST,
+            Impact::RedundantAck if weight < Weight::Change => return Rank::LOWEST,
             _ if weight >= Weight::Success => Tier::Change,
             Impact::Change if weight >= Weight::Change => Tier::Change,
             Impact::None if weight < Weight::Change => Tier::Idle,
@@ -84,7 +84,7 @@ impl Rank {
 impl Statement {
     /// Its rank among the statements of an explanation.
     pub(super) fn rank(&self) -> Rank {
-        let effect = self.occurrences.iter().map(|occurrence| occurrence.effect).max();
+        let effect = self.occurrences.iter().map(|occurrence| occurrence.impact).max();
         Rank::of(self.weight, effect.unwrap_or(Impact::None))
     }
 }

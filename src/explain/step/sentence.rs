@@ -85,7 +85,7 @@ impl Sentence {
     /// members, the names in a list of nodes, the ends of its values, and then its subject instead of those. At last it
     /// takes the wording whose key ends in `-narrow`, if there is one.
     #[cfg(feature = "screen")]
-    pub fn fitted(&self, columns: usize, catalog: &MessageCatalog) -> String {
+    pub fn shortened_to(&self, columns: usize, catalog: &MessageCatalog) -> String {
         let catalog = &catalog.without_detail();
         let fits = |text: &String| crate::util::text_layout::width(text) <= columns;
         let whole = self.clause(catalog);
@@ -128,7 +128,7 @@ impl Sentence {
     }
 
     /// The clause without its subject, if it begins with the acting node.
-    pub fn predicate(&self, catalog: &MessageCatalog) -> Option<String> {
+    pub fn without_subject(&self, catalog: &MessageCatalog) -> Option<String> {
         let predicate = self.catalog(catalog).format_after("node", &self.text)?;
         Some(self.with_addition(predicate, catalog))
     }
@@ -162,13 +162,13 @@ impl Sentence {
     }
 
     /// Takes back the remark that an injected bug has acted.
-    pub fn omit_bug(&mut self) {
+    pub fn remove_bug_remark(&mut self) {
         self.addition.take_if(|addition| *addition == Addition::Bug);
     }
 
     /// The sentence without its remark about a reply or a bug.
     #[must_use]
-    pub fn without_addition(self) -> Sentence {
+    pub fn without_remark(self) -> Sentence {
         Sentence { addition: None, ..self }
     }
 
@@ -188,14 +188,14 @@ impl Sentence {
 
     /// The nodes that act in it.
     #[cfg(feature = "screen")]
-    pub fn subject(&self) -> NodeSet {
+    pub fn acting_nodes(&self) -> NodeSet {
         nodes(&self.text.arguments, "node")
     }
 
     /// Whether it is good or bad news.
     pub fn tone(&self) -> Tone {
         match self.weight {
-            Weight::Ignored | Weight::Tally | Weight::Change => Tone::Neutral,
+            Weight::Ignored | Weight::Bookkeeping | Weight::Change => Tone::Neutral,
             Weight::Surprise => Tone::Pending,
             Weight::Success => Tone::Good,
             Weight::Loss | Weight::Bug => Tone::Bad,
@@ -212,7 +212,7 @@ impl Sentence {
     }
 
     /// Whether the wording prints this argument, alone or as a list.
-    pub fn mentions(&self, argument: &str) -> bool {
+    pub fn prints_argument(&self, argument: &str) -> bool {
         let catalog = reference_catalog();
         catalog.prints(&self.text.key, argument) || catalog.lists(&self.text.key, argument)
     }

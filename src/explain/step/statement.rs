@@ -22,7 +22,7 @@ pub(crate) enum Weight {
     /// A message that makes no difference.
     Ignored,
     /// Bookkeeping, such as a count of votes. What the node does next replaces it, and the history leaves it out.
-    Tally,
+    Bookkeeping,
     /// An ordinary change of a node's state.
     Change,
     /// A refusal, or anything else that blocks progress or comes unexpectedly.
@@ -37,7 +37,7 @@ pub(crate) enum Weight {
 
 /// The length at which an outcome is told.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Form {
+pub(crate) enum SentenceLength {
     /// The cause follows as a sentence.
     Full,
     /// It stands alone, so that a refusal includes its reason.
@@ -67,11 +67,11 @@ pub(crate) struct Statement {
     /// The rule that the node applied or broke, unless that is secret.
     pub rule: Option<&'static Rule>,
     /// Whether an injected bug acted.
-    pub is_bug: bool,
+    pub is_caused_by_bug: bool,
     /// The injected bug, or the mark of a recorded node's mistake.
     pub(super) bug: Option<&'static InjectedBug>,
     /// Whether the bug has had no effect that could lead to a violation.
-    pub is_harmless: bool,
+    pub is_bug_harmless: bool,
     /// Whether only the full description mentions it.
     pub is_minor: bool,
     source: Source,
@@ -115,9 +115,9 @@ impl Statement {
             wording,
             weight,
             rule: None,
-            is_bug: false,
+            is_caused_by_bug: false,
             bug: None,
-            is_harmless: false,
+            is_bug_harmless: false,
             is_minor: false,
             source: Source::Other,
             outcome: None,
@@ -148,7 +148,7 @@ impl Statement {
             statement.weight = Weight::Bug;
             statement.bug = Some(bug);
             // A recorded node that breaks a rule has no injected bug.
-            statement.is_bug = ![&RECORDED_VIOLATION, &SUSPECTED_VIOLATION].contains(&bug);
+            statement.is_caused_by_bug = ![&RECORDED_VIOLATION, &SUSPECTED_VIOLATION].contains(&bug);
         } else {
             statement.source = if special_text.is_empty() { Source::Rule } else { Source::SpecialCase };
         }
@@ -166,32 +166,32 @@ impl Statement {
     }
 
     /// What happened.
-    pub fn outcome(&self, form: Form) -> Sentence {
+    pub fn outcome(&self, form: SentenceLength) -> Sentence {
         let key = self.outcome_key(form);
 
         // A wording without parts consists of whole sentences.
         let is_clause = key.is_some();
         let sentence = self.sentence(key.unwrap_or_else(|| self.wording.key.to_string()));
-        let addition = if self.is_bug { Some(Addition::Bug) } else { None };
+        let addition = if self.is_caused_by_bug { Some(Addition::Bug) } else { None };
         Sentence { is_clause, addition, ..sentence }
     }
 
     /// The catalog key of the outcome in this form: the one that a narrator has set, or else the best part that the
     /// wording has.
-    fn outcome_key(&self, form: Form) -> Option<String> {
+    fn outcome_key(&self, form: SentenceLength) -> Option<String> {
         if let Some(key) = &self.outcome {
             let variant = match form {
-                Form::Full => None,
-                Form::Brief => variant_of(key, "brief"),
-                Form::Short => variant_of(key, "short"),
+                SentenceLength::Full => None,
+                SentenceLength::Brief => variant_of(key, "brief"),
+                SentenceLength::Short => variant_of(key, "short"),
             };
             return Some(variant.unwrap_or_else(|| key.to_string()));
         }
         let preferred_parts: &[&str] = match form {
-            Form::Full => &["outcome"],
-            Form::Brief if self.has_mixed_reasons => &["outcome"],
-            Form::Brief => &["brief", "outcome"],
-            Form::Short => &["short", "outcome"],
+            SentenceLength::Full => &["outcome"],
+            SentenceLength::Brief if self.has_mixed_reasons => &["outcome"],
+            SentenceLength::Brief => &["brief", "outcome"],
+            SentenceLength::Short => &["short", "outcome"],
         };
         preferred_parts.iter().find_map(|part| self.key_of(part))
     }
@@ -209,7 +209,7 @@ impl Statement {
     /// The outcome, the cause and the consequence, as far as the catalog's level of detail shows them.
     pub fn sentences(&self, catalog: &MessageCatalog) -> Vec<String> {
         // The outcome need not be marked as a bug here, because the consequence names the rule that is broken.
-        let mut outcome = self.outcome(Form::Full).without_addition().render(catalog);
+        let mut outcome = self.outcome(SentenceLength::Full).without_remark().render(catalog);
         if let Source::Expected(protocol) = self.source {
             outcome = catalog.expected(protocol, outcome);
         }
@@ -258,7 +258,9 @@ impl Statement {
             self.weight == first.weight && self.actors() == first.actors() && self.has_wording_of(first);
         let has_same_sender = || self.optional("from") == first.optional("from");
         is_alike
-            && self.span_key().is_some_and(|key| has_same_sender() || !self.sentence(key).mentions("from"))
+            && self
+                .span_key()
+                .is_some_and(|key| has_same_sender() || !self.sentence(key).prints_argument("from"))
     }
 
     /// Whether it lists the several positions of a series.
@@ -294,7 +296,8 @@ impl Statement {
         if (self.weight == Weight::Bug) != (other.weight == Weight::Bug) {
             return None;
         }
-        let subject = self.outcome(Form::Full).shared_subject(&other.outcome(Form::Full))?;
+        let subject =
+            self.outcome(SentenceLength::Full).shared_subject(&other.outcome(SentenceLength::Full))?;
         let cause = self.shared_cause(other, subject)?;
 
         let weight = self.weight.max(other.weight);
@@ -304,7 +307,11 @@ impl Statement {
         if !agree(self.consequence(), other.consequence(), subject) {
             merged.consequence = Detail::Omitted;
         }
-        if !agree(Some(self.outcome(Form::Brief)), Some(other.outcome(Form::Brief)), subject) {
+        if !agree(
+            Some(self.outcome(SentenceLength::Brief)),
+            Some(other.outcome(SentenceLength::Brief)),
+            subject,
+        ) {
             merged.has_mixed_reasons = true;
         }
         Some(merged)
@@ -348,7 +355,7 @@ impl Statement {
     }
 
     /// The argument with this name, which the statement must have.
-    pub fn value(&self, name: &str) -> &Datum {
+    pub fn argument(&self, name: &str) -> &Datum {
         if self.wording.arguments.iter().all(|(known, _)| *known != name) {
             i18n::report_missing_argument(&self.wording.key, name);
         }
@@ -371,7 +378,7 @@ impl Statement {
 
     /// The node or the nodes in the argument with this name, which the statement must have.
     pub(super) fn nodes(&self, name: &str) -> NodeSet {
-        sentence::nodes_in(self.value(name))
+        sentence::nodes_in(self.argument(name))
     }
 
     /// The nodes that acted. An event in the network has none.

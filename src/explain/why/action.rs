@@ -1,7 +1,8 @@
 //! What a node did in a step, as a question and its answer: "Why did n2 refuse to vote for n1?"
 //!
-//! Such a pair is an [`ExplainedAction`]. Its sentences come from the [description](crate::explain::step) of the step,
-//! and this module only selects among them. A step in which an injected bug acted is explained by that bug alone.
+//! Such a pair is an [`ExplainedAction`]. Its sentences come from the
+//! [description](crate::explain::describe_wrong_step) of the step, and this module only selects among them. A step in
+//! which an injected bug acted is explained by that bug alone.
 
 use super::{CausalHistory, WhyAnswer};
 use crate::model::rule::{RECORDED_VIOLATION, SUSPECTED_VIOLATION};
@@ -39,7 +40,7 @@ impl ExplainedAction {
     }
 
     /// The answer as a part of another one, with its step as evidence. It begins with the injected bug, if one acted.
-    pub(crate) fn findings(self) -> WhyAnswer {
+    pub(crate) fn into_answer(self) -> WhyAnswer {
         let mut sentences = self.answer;
         if let Some(bug) = injected_bug(&self.reason) {
             let text = UiText::plain("why.bug-acted").with("name", String::from(bug.name));
@@ -58,16 +59,16 @@ impl CausalHistory<'_> {
         let mut actions = Vec::new();
         for (action, reason) in description.actions.iter().zip(&description.step.reasons) {
             // Next to a broken rule, the usual reasons for the other rules may not hold.
-            if description.step.breaks_rule() && !action.is_bug {
+            if description.step.breaks_rule() && !action.is_caused_by_bug {
                 continue;
             }
-            let Some(question) = action.question(protocol) else { continue };
+            let Some(question) = action.why_question(protocol) else { continue };
             actions.push(ExplainedAction {
                 step: step_number,
                 reason: reason.clone(),
                 question,
-                answer: action.answer(step_number),
-                is_harmful: action.is_bug && !action.is_harmless,
+                answer: action.why_answer(step_number),
+                is_harmful: action.is_caused_by_bug && !action.is_bug_harmless,
                 is_surprise: reason.bug.is_some() || description.is_surprise(reason.rule),
             });
         }
@@ -80,7 +81,7 @@ impl CausalHistory<'_> {
         self.actions(step_number)
             .into_iter()
             .max_by_key(ExplainedAction::is_surprise)
-            .map(ExplainedAction::findings)
+            .map(ExplainedAction::into_answer)
     }
 }
 

@@ -87,12 +87,13 @@ impl CausalHistory<'_> {
             Campaign::Ballot(_) if is_own => "attempt.proposer",
             Campaign::Ballot(_) => "attempt.promised",
         };
-        self.cite(attempt.text(key), attempt.joined).with(self.explain_outcome(attempt))
+        self.answer_citing_step(attempt.text(key), attempt.joined).followed_by(self.explain_outcome(attempt))
     }
 
     /// Names the ballot that a retry has replaced, and says what became of it.
     pub(super) fn explain_previous_ballot(&mut self, attempt: &Attempt) -> WhyAnswer {
-        self.cite(attempt.text("attempt.previous"), attempt.asked).with(self.explain_outcome(attempt))
+        self.answer_citing_step(attempt.text("attempt.previous"), attempt.asked)
+            .followed_by(self.explain_outcome(attempt))
     }
 
     /// How far the owner came, and how it stopped if it did so before the timeout.
@@ -101,14 +102,14 @@ impl CausalHistory<'_> {
         let Some(ended) = ended else { return self.explain_shortfall(attempt, attempt.fired - 1) };
 
         let ending = match self.timeline.moment(ended).map(|moment| &moment.event) {
-            Some(Event::Crash(_)) => return self.cite(attempt.text("attempt.crashed"), ended),
-            Some(Event::Timeout(..)) => self.cite(attempt.text("attempt.timed-out"), ended),
+            Some(Event::Crash(_)) => return self.answer_citing_step(attempt.text("attempt.crashed"), ended),
+            Some(Event::Timeout(..)) => self.answer_citing_step(attempt.text("attempt.timed-out"), ended),
             _ => {
                 let reason = self.explain_step(ended).unwrap_or_default();
-                self.cite(attempt.text("attempt.gave-up"), ended).with(reason)
+                self.answer_citing_step(attempt.text("attempt.gave-up"), ended).followed_by(reason)
             }
         };
-        self.explain_shortfall(attempt, ended - 1).with(ending)
+        self.explain_shortfall(attempt, ended - 1).followed_by(ending)
     }
 
     fn ends(&mut self, attempt: &Attempt, step_number: u64) -> bool {
@@ -145,7 +146,7 @@ impl CausalHistory<'_> {
                 _ => None,
             };
             match refusal {
-                Some(refusal) => answer = answer.with(refusal),
+                Some(refusal) => answer = answer.followed_by(refusal),
                 None => standings.push((standing.past_key(), node)),
             }
         }

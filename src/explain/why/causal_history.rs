@@ -20,8 +20,8 @@ use crate::sim::{Simulation, Step};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-pub use super::messages::{MessageFate, sent};
-pub use crate::explain::step::event::about_message;
+pub use super::messages::{MessageFate, newest_sent};
+pub use crate::explain::step::event::message_reference;
 
 /// How many events are cached.
 const MAX_CACHED_STEPS: usize = 1024;
@@ -30,9 +30,9 @@ const MAX_CACHED_STEPS: usize = 1024;
 #[derive(Clone, Debug, PartialEq)]
 pub struct CausalLink {
     /// The step number of the cause. 0 is the start.
-    pub cause: u64,
+    pub cause_step: u64,
     /// The step number of the effect.
-    pub effect: u64,
+    pub effect_step: u64,
     /// A description of the message or value that was passed on.
     pub description: UiText,
     /// Where the value is stored. `None` for a message.
@@ -41,7 +41,7 @@ pub struct CausalLink {
 
 /// Whether a reason is relevant to the values that an event passed on. Most are, but a rule that changes only certain
 /// fields is relevant only if those fields were passed on. Without `passed_on`, every reason is relevant.
-pub fn concerns(reason: &Reason, passed_on: Option<&[CausalLink]>) -> bool {
+pub fn is_reason_relevant(reason: &Reason, passed_on: Option<&[CausalLink]>) -> bool {
     let Some(links) = passed_on else { return true };
 
     // The list is empty for a rule that may change any field.
@@ -105,12 +105,12 @@ impl<'a> CausalHistory<'a> {
     }
 
     /// The id of the moment with this step number; 0 if there is none.
-    pub fn id(&self, step_number: u64) -> MomentId {
+    pub fn moment_of_step(&self, step_number: u64) -> MomentId {
         self.timeline.moment_id(step_number).unwrap_or(0)
     }
 
     /// An answer whose sentence names a step, and which has that step as its evidence.
-    pub(crate) fn cite(&self, mut text: UiText, step_number: u64) -> WhyAnswer {
+    pub(crate) fn answer_citing_step(&self, mut text: UiText, step_number: u64) -> WhyAnswer {
         // "n1 voted for n2" would be false of the initial state, or of a step that only changed what n1 stores. The
         // catalog has variants for these cases, and the first one that exists is used.
         let variants: &[&str] = match self.timeline.moment(step_number).map(|moment| &moment.event) {
@@ -131,7 +131,7 @@ impl<'a> CausalHistory<'a> {
         if let Some(step) = self.steps.get(&step_number) {
             return Some(step.clone());
         }
-        let is_start_or_unknown = self.id(step_number) == 0;
+        let is_start_or_unknown = self.moment_of_step(step_number) == 0;
         if is_start_or_unknown {
             return None;
         }
@@ -148,20 +148,20 @@ impl<'a> CausalHistory<'a> {
 
     /// The description of the step with this number; `None` for the start.
     pub(crate) fn description(&mut self, step_number: u64) -> Option<StepDescription> {
-        let previous = self.timeline.moment(step_number)?.parent;
+        let moment_before = self.timeline.moment(step_number)?.parent;
         if !self.clusters.contains_key(&(step_number - 1)) || !self.clusters.contains_key(&step_number) {
             self.cache_clusters(step_number);
         }
 
         let step = self.step(step_number)?;
-        let earlier = self.clusters.get(&(step_number - 1))?.safety();
-        let cluster = &**self.clusters.get(&step_number)?;
+        let safety_before = self.clusters.get(&(step_number - 1))?.safety();
+        let cluster_after = &**self.clusters.get(&step_number)?;
         Some(StepDescription::of(&StepContext {
             history: self.history,
-            previous,
+            moment_before,
             step: &step,
-            earlier,
-            cluster,
+            safety_before,
+            cluster_after,
         }))
     }
 
@@ -173,11 +173,11 @@ impl<'a> CausalHistory<'a> {
         }
 
         let keyframe = self.timeline.replay_chunk_start(step_number);
-        let mut reader = HistoryReader::new(self.history, self.id(keyframe));
+        let mut reader = HistoryReader::new(self.history, self.moment_of_step(keyframe));
         self.clusters.insert(keyframe, reader.cluster().fork());
 
         for number in keyframe + 1..=self.timeline.replay_chunk_end(step_number) {
-            let step = reader.move_to(self.history, self.id(number));
+            let step = reader.move_to(self.history, self.moment_of_step(number));
             self.steps.extend(step.map(|step| (number, Arc::new(step))));
             self.clusters.insert(number, reader.cluster().fork());
         }
@@ -215,18 +215,18 @@ impl<'a> CausalHistory<'a> {
     pub(super) fn cluster_after(&self, step_number: u64) -> Box<dyn Simulation> {
         match self.clusters.get(&step_number) {
             Some(cluster) => cluster.fork(),
-            None => self.history.cluster_at(self.id(step_number)),
+            None => self.history.cluster_at(self.moment_of_step(step_number)),
         }
     }
 
     /// The last event in `since..before` that wrote a location.
-    pub fn writer(&mut self, place: StateLocation, before: u64, since: u64) -> Option<u64> {
+    pub fn last_writing_step(&mut self, place: StateLocation, before: u64, since: u64) -> Option<u64> {
         (since.max(1)..before).rev().find(|step_number| self.wrote(*step_number, place))
     }
 
     /// The last step before this one that wrote a location.
     pub(super) fn last_writer(&mut self, place: StateLocation, before: u64) -> Option<u64> {
-        self.writer(place, before, 1)
+        self.last_writing_step(place, before, 1)
     }
 
     /// Whether a value comes from the initial setup: a prepared disk or an injected bug.

@@ -9,7 +9,7 @@
 //! identified by their step numbers, and 0 is the initial state.
 
 use super::action::injected_bug;
-use super::causal_history::{about_message, concerns};
+use super::causal_history::{is_reason_relevant, message_reference};
 use super::{CausalHistory, CausalLink, StateLocation};
 use crate::model::{Activity, Datum, NodeId};
 use crate::sim::DropCause;
@@ -44,15 +44,19 @@ impl CausalHistory<'_> {
         }
         let last = self.timeline.last_step_number().min(step_number.saturating_add(MAX_EFFECT_DISTANCE));
         let links = (step_number + 1..=last).flat_map(|later| self.direct_causes(later, step_number, None));
-        links.filter(|link| link.cause == step_number).collect()
+        links.filter(|link| link.cause_step == step_number).collect()
     }
 
     /// The direct and indirect causes of an event, the newest first, each with the values that it passed on. Stops
     /// after `max` causes, and also returns how many known causes were left out.
     ///
     /// A cause may have done several unrelated things. Only the rules that concern what it passed on are followed
-    /// further; see [`concerns`].
-    pub fn chain(&mut self, step_number: u64, max: usize) -> (Vec<(u64, Vec<CausalLink>)>, usize) {
+    /// further; see [`is_reason_relevant`].
+    pub fn transitive_causes(
+        &mut self,
+        step_number: u64,
+        max: usize,
+    ) -> (Vec<(u64, Vec<CausalLink>)>, usize) {
         // The causes that are known but not yet followed, by their step numbers.
         let mut frontier: BTreeMap<u64, Vec<CausalLink>> = BTreeMap::new();
         let mut chain: Vec<(u64, Vec<CausalLink>)> = Vec::new();
@@ -60,7 +64,7 @@ impl CausalHistory<'_> {
         loop {
             let passed_on = chain.last().map(|(_, links)| links.as_slice());
             for link in self.direct_causes(current, START, passed_on) {
-                frontier.entry(link.cause).or_default().push(link);
+                frontier.entry(link.cause_step).or_default().push(link);
             }
             if chain.len() >= max {
                 break;
@@ -92,10 +96,10 @@ impl CausalHistory<'_> {
             && let Some(route) = route
             && (since..step_number).contains(&route.sent_in_step)
         {
-            let description = about_message(message, &step.names);
+            let description = message_reference(message, &step.names);
             links.push(CausalLink {
-                cause: route.sent_in_step,
-                effect: step_number,
+                cause_step: route.sent_in_step,
+                effect_step: step_number,
                 description,
                 location: None,
             });
@@ -114,9 +118,14 @@ impl CausalHistory<'_> {
         // 3. The steps that wrote those places.
         let node_before = step.before_and_after.as_ref().map(|(before, _)| before);
         for read in reads {
-            let Some(cause) = self.source_of(&read, step_number, since) else { continue };
+            let Some(cause_step) = self.source_of(&read, step_number, since) else { continue };
             let description = read.place.text(node_before);
-            links.push(CausalLink { cause, effect: step_number, description, location: Some(read.place) });
+            links.push(CausalLink {
+                cause_step,
+                effect_step: step_number,
+                description,
+                location: Some(read.place),
+            });
         }
         links
     }
@@ -134,7 +143,7 @@ impl CausalHistory<'_> {
         if is_own_write {
             return None;
         }
-        if let Some(writer) = self.writer(read.place, step_number, since) {
+        if let Some(writer) = self.last_writing_step(read.place, step_number, since) {
             return Some(writer);
         }
         if since == START && self.is_from_setup(read.place) { Some(START) } else { None }
@@ -146,7 +155,7 @@ fn places_read(step: &Step, passed_on: Option<&[CausalLink]>) -> Vec<Read> {
     let Some(node) = step.node else { return Vec::new() };
 
     let mut reads = Vec::new();
-    for reason in step.reasons.iter().filter(|reason| concerns(reason, passed_on)) {
+    for reason in step.reasons.iter().filter(|reason| is_reason_relevant(reason, passed_on)) {
         for look in reason.fields_read.iter() {
             reads
                 .push(Read { place: StateLocation::Field(node, look.part), is_old_value: look.is_old_value });

@@ -24,9 +24,10 @@ impl Inquiry<'_, '_> {
         };
 
         let answer = match &request.status {
-            RequestStatus::Acknowledged(reply) => {
-                self.past.cite(about_request("why.request-answered", number, request), reply.received_at.step)
-            }
+            RequestStatus::Acknowledged(reply) => self.past.answer_citing_step(
+                about_request("why.request-answered", number, request),
+                reply.received_at.step,
+            ),
             RequestStatus::Unknown => {
                 let index = number - 1;
                 self.explain_abandoned(index).unwrap_or_default().with_evidence(request.made_at.step)
@@ -41,7 +42,9 @@ impl Inquiry<'_, '_> {
     fn explain_rejected(&mut self, number: u64, request: &Request) -> WhyAnswer {
         let step = self.past.rejecting_step(request).unwrap_or(request.made_at.step);
         let cause = self.past.explain_step(step).unwrap_or_default();
-        cause.with(self.past.cite(about_request("why.request-rejected", number, request), step))
+        cause.followed_by(
+            self.past.answer_citing_step(about_request("why.request-rejected", number, request), step),
+        )
     }
 
     /// What a request that has no answer yet is waiting for.
@@ -60,8 +63,10 @@ impl Inquiry<'_, '_> {
     fn explain_read(&mut self, number: u64, request: &Request) -> Option<WhyAnswer> {
         let tally = classify::pending_read_tally(number, self.facts)?;
         let reason = self.past.explain_step(request.made_at.step).unwrap_or_default();
-        let answer = reason.and(tally.sentence()).with(self.explain_standings(&tally.uncounted_voters()));
-        Some(answer.with(self.explain_stop(request.node).unwrap_or_default()))
+        let answer = reason
+            .with_sentence(tally.sentence())
+            .followed_by(self.explain_standings(&tally.uncounted_voters()));
+        Some(answer.followed_by(self.explain_stop(request.node).unwrap_or_default()))
     }
 
     /// For a request that no question of the protocol covers: why its node made it wait, the messages that it caused
@@ -86,10 +91,10 @@ impl Inquiry<'_, '_> {
                 continue;
             }
             if let Some(obstacle) = self.explain_missing(&|other| other.id() == message.id()) {
-                answer = answer.with(obstacle);
+                answer = answer.followed_by(obstacle);
             }
         }
-        answer.with(self.explain_stop(request.node).unwrap_or_default())
+        answer.followed_by(self.explain_stop(request.node).unwrap_or_default())
     }
 
     /// Why the request with this index, from 0, will get no answer. Returns `None` unless that is so.
@@ -98,7 +103,10 @@ impl Inquiry<'_, '_> {
         let step = self.past.abandoning_step(index, request.made_at.step);
 
         if self.past.timeline.moment(step)?.event == Event::Crash(request.node) {
-            return Some(self.past.cite(about_abandoned("why-not.abandoned-crash", index, request), step));
+            return Some(
+                self.past
+                    .answer_citing_step(about_abandoned("why-not.abandoned-crash", index, request), step),
+            );
         }
 
         // Without timers, a node never gives up. The request ends when no message can bring its answer any more.
@@ -111,8 +119,10 @@ impl Inquiry<'_, '_> {
 
         // A leader gives up when it steps down, which comes before anything else that it does in that step.
         let first_action = self.past.actions(step).into_iter().next();
-        let cause = first_action.map_or_default(ExplainedAction::findings);
-        Some(cause.with(self.past.cite(about_abandoned("why.request-abandoned", index, request), step)))
+        let cause = first_action.map_or_default(ExplainedAction::into_answer);
+        Some(cause.followed_by(
+            self.past.answer_citing_step(about_abandoned("why.request-abandoned", index, request), step),
+        ))
     }
 }
 
@@ -201,7 +211,7 @@ impl CausalHistory<'_> {
     }
 
     /// If a transaction was aborted because a participant voted no: the reason that this participant gave.
-    pub(crate) fn reason_for_no(&mut self, request: &Request) -> Option<Reason> {
+    pub(crate) fn reason_for_no_vote(&mut self, request: &Request) -> Option<Reason> {
         let RequestStatus::Refused(Some(abort)) = &request.status else { return None };
         let voter = abort.argument("voter");
         if !voter.is_truthy() {

@@ -18,7 +18,9 @@ impl Inquiry<'_, '_> {
     pub(super) fn explain_command(&mut self, command: &ScriptCommand) -> WhyAnswer {
         let event = match self.past.history.event_of(command) {
             None => return WhyAnswer::default(),
-            Some(Err(refusal)) => return WhyAnswer::new(refusal).with(self.fate_of_addressed(command)),
+            Some(Err(refusal)) => {
+                return WhyAnswer::new(refusal).followed_by(self.fate_of_addressed(command));
+            }
             Some(Ok(event)) => event,
         };
 
@@ -27,7 +29,7 @@ impl Inquiry<'_, '_> {
             return self
                 .explain_reset_timer(&event)
                 .unwrap_or_default()
-                .with(dry_run(&event, self.past.history));
+                .followed_by(dry_run(&event, self.past.history));
         };
 
         // The evidence is the step since which the event's node or message has made it impossible.
@@ -74,7 +76,7 @@ impl Inquiry<'_, '_> {
             self.facts.messages.iter().map(|flight| &*flight.message).find(|message| message.id() == id)?;
         match self.explain_outage(message.from(), message.to()) {
             Some(outage) => outage.evidence_steps.first().copied(),
-            None => MessageFate::of(id, message.sent_in_step(), self.past).ended,
+            None => MessageFate::of(id, message.sent_in_step(), self.past).end_step,
         }
     }
 }
@@ -91,7 +93,7 @@ fn dry_run(event: &Event, history: &History) -> WhyAnswer {
     let opening = if is_rejected { "why-not.would-reject" } else { "why-not.possible" };
     let mut answer = WhyAnswer::new(UiText::plain(opening).with("node", event.node()));
     for action in &StepDescription::of_preview(history, &step, &*copy).actions {
-        answer.add_sentences(action.texts());
+        answer.add_sentences(action.hypothetical_sentences());
     }
     answer
 }

@@ -15,10 +15,10 @@ const MAX_STEPS: u64 = 4000;
 impl CausalHistory<'_> {
     /// The last step in which an injected bug led to a violation. There is none if bugs are secret, or if the
     /// violation has another cause, such as a wiped disk.
-    pub(crate) fn culprit(&mut self, violation: &Violation) -> Option<ExplainedAction> {
+    pub(crate) fn bug_action_behind(&mut self, violation: &Violation) -> Option<ExplainedAction> {
         let mut causes = Vec::new();
         for effect in std::iter::once(violation.step).chain(self.contradicted_steps(violation)) {
-            let (chain, _) = self.chain(effect, MAX_CAUSES);
+            let (chain, _) = self.transitive_causes(effect, MAX_CAUSES);
             causes.push(effect);
             causes.extend(chain.into_iter().map(|(step_number, _)| step_number));
         }
@@ -46,7 +46,7 @@ impl CausalHistory<'_> {
         };
         let find_contradicted_events = guarantee.contradicted_events;
         let events = find_contradicted_events(violation);
-        events.iter().filter_map(|earlier| self.event(earlier, violation.step)).collect()
+        events.iter().filter_map(|earlier| self.last_matching_step(earlier, violation.step)).collect()
     }
 
     /// The first injected bug that did harm in a step.

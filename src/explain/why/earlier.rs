@@ -24,7 +24,7 @@ enum Write {
 
 impl CausalHistory<'_> {
     /// The last event before this one that matches a description.
-    pub fn event(&mut self, earlier: &EarlierEvent, before: u64) -> Option<u64> {
+    pub fn last_matching_step(&mut self, earlier: &EarlierEvent, before: u64) -> Option<u64> {
         match earlier {
             EarlierEvent::LastWrite(node, part) => {
                 self.unchanged_since(StateLocation::Field(*node, *part), before)

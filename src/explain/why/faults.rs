@@ -12,7 +12,7 @@ impl Inquiry<'_, '_> {
         let node = self.facts.node(node).filter(|node| !node.up || node.paused)?;
         let step_number = self.last_write(StateLocation::Up(node.id));
         let key = if node.up { "why-not.paused" } else { "why-not.down" };
-        Some(self.past.cite(UiText::plain(key).with("node", node.id), step_number))
+        Some(self.past.answer_citing_step(UiText::plain(key).with("node", node.id), step_number))
     }
 
     /// Says why messages from one node do not reach another. Returns `None` if they do.
@@ -24,7 +24,12 @@ impl Inquiry<'_, '_> {
             return None;
         }
         let step_number = self.last_write(StateLocation::Link(from, to));
-        Some(self.past.cite(UiText::plain("why-not.cut").with("from", from).with("to", to), step_number))
+        Some(
+            self.past.answer_citing_step(
+                UiText::plain("why-not.cut").with("from", from).with("to", to),
+                step_number,
+            ),
+        )
     }
 
     /// Says how a node has lost state after a step that it should have kept: with its disk, or in a crash with a bug.
@@ -68,7 +73,7 @@ impl CausalHistory<'_> {
             if let Some(loss) =
                 (1..=violation.step).rev().find_map(|step_number| self.disk_loss_in(step_number, node))
             {
-                losses = losses.with(loss);
+                losses = losses.followed_by(loss);
             }
         }
         losses
@@ -81,6 +86,6 @@ impl CausalHistory<'_> {
             Event::Restore(node, _) if node == owner => "why-not.restored",
             _ => return None,
         };
-        Some(self.cite(UiText::plain(key).with("node", owner), step_number))
+        Some(self.answer_citing_step(UiText::plain(key).with("node", owner), step_number))
     }
 }

@@ -4,11 +4,11 @@
 //! been chosen before the run, and "no value is chosen" must become "no value is known to be chosen".
 
 use crate::model::{Datum, UiText};
-use crate::search::exact::occurrence::{has_accepted, may_hide_chosen};
+use crate::search::exact::reachability::{has_accepted, may_have_chosen_earlier};
 use crate::sim::history::History;
 
 /// Replaces a sentence that the time before the run could contradict.
-pub(crate) fn qualify(text: UiText, history: &History) -> UiText {
+pub(crate) fn hedge_for_given_state(text: UiText, history: &History) -> UiText {
     match cautious_key(&text, history) {
         Some(key) => text.reworded(key),
         None => text,
@@ -33,5 +33,5 @@ fn cautious_key(text: &UiText, history: &History) -> Option<&'static str> {
         ("slot", Datum::Number(slot)) => Some(*slot),
         _ => None,
     });
-    if may_hide_chosen(&history.initial_cluster().facts(), slot) { Some(key) } else { None }
+    if may_have_chosen_earlier(&history.initial_cluster().facts(), slot) { Some(key) } else { None }
 }

@@ -8,7 +8,7 @@
 //!
 //! [`MessageKind::script_name`]: crate::model::MessageKind::script_name
 
-use super::causal_history::{MessageFate, sent};
+use super::causal_history::{MessageFate, newest_sent};
 use super::inquiry::Inquiry;
 use super::{StateLocation, WhyAnswer};
 use crate::model::why_not::MessagePredicate;
@@ -69,15 +69,15 @@ impl Outcome {
 impl Inquiry<'_, '_> {
     /// What became of the newest request of an exchange, or why none was sent.
     pub(super) fn explain_newest_request(&mut self, exchange: Exchange<'_>) -> WhyAnswer {
-        let Some((_, newest)) = sent(self.past, |message| exchange.is_request(message)) else {
+        let Some((_, newest)) = newest_sent(self.past, |message| exchange.is_request(message)) else {
             return WhyAnswer::new(exchange.sentence(Outcome::NeverSent))
-                .with(self.explain_silence(exchange.requester));
+                .followed_by(self.explain_silence(exchange.requester));
         };
 
         let is_newest = |message: &dyn AnyEnvelope| message.id() == newest.id();
         match self.explain_missing(&is_newest) {
             Some(obstacle) => {
-                WhyAnswer::new(exchange.sentence_about(Outcome::NotArrived, &*newest)).with(obstacle)
+                WhyAnswer::new(exchange.sentence_about(Outcome::NotArrived, &*newest)).followed_by(obstacle)
             }
             None => self.explain_requests(exchange.grant, &is_newest).unwrap_or_default(),
         }
@@ -93,7 +93,7 @@ impl Inquiry<'_, '_> {
         let response =
             self.past.last_delivery(is_request).map(|step_number| self.explain_response(grant, step_number));
         match (response, self.explain_missing(is_request)) {
-            (Some(response), Some(obstacle)) => Some(response.with(obstacle)),
+            (Some(response), Some(obstacle)) => Some(response.followed_by(obstacle)),
             (response, obstacle) => response.or(obstacle),
         }
     }
@@ -105,12 +105,14 @@ impl Inquiry<'_, '_> {
         is_request: &MessagePredicate,
     ) -> Option<WhyAnswer> {
         let fate = MessageFate::of_newest(self.past, is_request).filter(MessageFate::arrived)?;
-        Some(self.explain_response(grant, fate.shown()))
+        Some(self.explain_response(grant, fate.step_to_show()))
     }
 
     /// Whether the newest request of an exchange was granted, even if the requester does not know it.
     pub(super) fn has_granted(&self, exchange: Exchange<'_>) -> bool {
-        let Some((_, newest)) = sent(self.past, |message| exchange.is_request(message)) else { return false };
+        let Some((_, newest)) = newest_sent(self.past, |message| exchange.is_request(message)) else {
+            return false;
+        };
 
         // The request may have been sent several times in its term, and any copy may have been granted.
         let is_current =
@@ -132,12 +134,14 @@ impl Inquiry<'_, '_> {
             let forgotten = self.explain_forgetting(exchange.granter, step_number).unwrap_or_default();
             return self
                 .past
-                .cite(exchange.sentence_about(Outcome::Granted, &**request), step_number)
-                .with(forgotten);
+                .answer_citing_step(exchange.sentence_about(Outcome::Granted, &**request), step_number)
+                .followed_by(forgotten);
         }
         match self.past.explain_step(step_number) {
             Some(reason) => reason,
-            None => self.past.cite(exchange.sentence_about(Outcome::Refused, &**request), step_number),
+            None => self
+                .past
+                .answer_citing_step(exchange.sentence_about(Outcome::Refused, &**request), step_number),
         }
     }
 

@@ -15,13 +15,13 @@ use crate::model::{
 use crate::sim::Simulation;
 
 /// The health summary on one line, at a time after the last event.
-pub(crate) fn sentence_at(sim: &dyn Simulation, time: u64, catalog: &MessageCatalog) -> String {
-    let parts: Vec<String> = at(sim, time).iter().map(|part| catalog.format(part)).collect();
+pub(crate) fn summary_line_at(sim: &dyn Simulation, time: u64, catalog: &MessageCatalog) -> String {
+    let parts: Vec<String> = summary_at(sim, time).iter().map(|part| catalog.format(part)).collect();
     parts.join(" · ")
 }
 
 /// The parts of the health summary at a time after the last event.
-pub fn at(sim: &dyn Simulation, time: u64) -> Vec<UiText> {
+pub fn summary_at(sim: &dyn Simulation, time: u64) -> Vec<UiText> {
     let facts = Facts { time, ..sim.facts() };
     if let Some(parts) = protocol_summary(&facts).or_else(|| transaction_summary(&facts)) {
         return parts;

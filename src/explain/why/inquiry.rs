@@ -26,6 +26,6 @@ impl Inquiry<'_, '_> {
 
     /// The newest step that matches a description, up to and including the current one.
     pub(super) fn find_step(&mut self, earlier: &EarlierEvent) -> Option<u64> {
-        self.past.event(earlier, self.past.next_step())
+        self.past.last_matching_step(earlier, self.past.next_step())
     }
 }

@@ -11,7 +11,7 @@ const NODE_ARGUMENTS: [&str; 4] = ["node", "to", "from", "other"];
 
 impl WhyAnswer {
     /// The answer as it is shown. A sentence that applies to several nodes appears once, where it first applied.
-    pub(crate) fn merged(self) -> WhyAnswer {
+    pub(crate) fn with_sentences_merged(self) -> WhyAnswer {
         let mut sentences: Vec<UiText> = Vec::new();
         for text in self.sentences.into_iter().map(without_contact) {
             // A cause belongs to the sentence before it, which names its node.

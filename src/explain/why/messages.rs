@@ -10,7 +10,7 @@ use crate::model::{AnyEnvelope, Event, MessageAction, MessageId, UiText};
 use std::sync::Arc;
 
 /// The newest matching message on the path, with the event that sent it.
-pub fn sent(
+pub fn newest_sent(
     past: &CausalHistory<'_>,
     is_wanted: impl Fn(&dyn AnyEnvelope) -> bool,
 ) -> Option<(u64, Arc<dyn AnyEnvelope>)> {
@@ -49,9 +49,9 @@ pub struct MessageFate {
     /// The message.
     pub id: MessageId,
     /// The step number of the event that sent the message.
-    pub sent: u64,
+    pub sent_step: u64,
     /// The step number of the event that delivered, dropped or held the message.
-    pub ended: Option<u64>,
+    pub end_step: Option<u64>,
     state: State,
 }
 
@@ -68,10 +68,10 @@ enum State {
 impl MessageFate {
     /// Follows a message from its sending to the current moment. A duplicated message has arrived once any copy has,
     /// and is lost only if all copies are.
-    pub fn of(id: MessageId, sent: u64, past: &CausalHistory<'_>) -> MessageFate {
+    pub fn of(id: MessageId, sent_step: u64, past: &CausalHistory<'_>) -> MessageFate {
         let mut copies = 1;
         let mut held_in = None;
-        for step_number in sent..=past.current_step() {
+        for step_number in sent_step..=past.current_step() {
             let Some(moment) = past.timeline.moment(step_number) else { continue };
             let Some((verb, message)) = moment.event.message_action() else { continue };
             if message != id {
@@ -79,10 +79,10 @@ impl MessageFate {
             }
             match verb {
                 MessageAction::Deliver => {
-                    return MessageFate { id, sent, ended: Some(step_number), state: State::Arrived };
+                    return MessageFate { id, sent_step, end_step: Some(step_number), state: State::Arrived };
                 }
                 MessageAction::Drop if copies == 1 => {
-                    return MessageFate { id, sent, ended: Some(step_number), state: State::Dropped };
+                    return MessageFate { id, sent_step, end_step: Some(step_number), state: State::Dropped };
                 }
                 MessageAction::Drop => copies -= 1,
                 MessageAction::Duplicate => copies += 1,
@@ -95,11 +95,11 @@ impl MessageFate {
         let mut in_flight = past.cluster().messages_in_flight();
         in_flight.retain(|copy| copy.message.id() == id);
         if in_flight.is_empty() {
-            MessageFate { id, sent, ended: None, state: State::Unrecorded }
+            MessageFate { id, sent_step, end_step: None, state: State::Unrecorded }
         } else if in_flight.iter().all(|copy| copy.held) {
-            MessageFate { id, sent, ended: held_in, state: State::Delayed }
+            MessageFate { id, sent_step, end_step: held_in, state: State::Delayed }
         } else {
-            MessageFate { id, sent, ended: None, state: State::InFlight }
+            MessageFate { id, sent_step, end_step: None, state: State::InFlight }
         }
     }
 
@@ -108,7 +108,8 @@ impl MessageFate {
         past: &CausalHistory<'_>,
         is_wanted: impl Fn(&dyn AnyEnvelope) -> bool,
     ) -> Option<MessageFate> {
-        sent(past, is_wanted).map(|(step_number, message)| MessageFate::of(message.id(), step_number, past))
+        newest_sent(past, is_wanted)
+            .map(|(step_number, message)| MessageFate::of(message.id(), step_number, past))
     }
 
     /// Whether the message was delivered.
@@ -117,8 +118,8 @@ impl MessageFate {
     }
 
     /// The event to show for the message: the one that ended its flight, otherwise the one that sent it.
-    pub fn shown(&self) -> u64 {
-        self.ended.unwrap_or(self.sent)
+    pub fn step_to_show(&self) -> u64 {
+        self.end_step.unwrap_or(self.sent_step)
     }
 
     /// Describes the fate, with its event as evidence.
@@ -130,14 +131,14 @@ impl MessageFate {
             State::Delayed => "why.held",
             State::Unrecorded => "why.undelivered",
         };
-        let mut sent = past.timeline.summary(self.sent).into_iter().flat_map(|step| &step.sent);
+        let mut sent = past.timeline.summary(self.sent_step).into_iter().flat_map(|step| &step.sent);
         let message = sent.find(|message| message.id() == self.id);
 
         let text = UiText::plain(key)
             .with("message", self.id.to_string())
             .with("from", message.map(|message| message.from()))
             .with("to", message.map(|message| message.to()));
-        past.cite(text, self.shown())
+        past.answer_citing_step(text, self.step_to_show())
     }
 
     /// Describes the fate as an obstacle. That names the type of the message instead of its number, so that one
@@ -154,6 +155,6 @@ impl MessageFate {
             .with("message", self.id.to_string())
             .with("from", message.from())
             .with("to", message.to());
-        past.cite(text, self.shown())
+        past.answer_citing_step(text, self.step_to_show())
     }
 }

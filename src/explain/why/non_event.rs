@@ -25,16 +25,16 @@ use std::fmt;
 pub enum NonEvent {
     /// A protocol's question with its arguments, optionally followed by the actual value. A node that the user
     /// left out is [`Datum::Nothing`].
-    Question(&'static WhyNot, Vec<Datum>),
+    ProtocolQuestion(&'static WhyNot, Vec<Datum>),
     /// A command that is rejected or has no effect.
-    Command(ScriptCommand),
+    RejectedCommand(ScriptCommand),
 }
 
 impl Named for NonEvent {
     fn write_named(&self, names: &NodeNames, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (question, values) = match self {
-            NonEvent::Command(line) => return line.write_named(names, f),
-            NonEvent::Question(question, values) => (question, values),
+            NonEvent::RejectedCommand(line) => return line.write_named(names, f),
+            NonEvent::ProtocolQuestion(question, values) => (question, values),
         };
 
         let parameters = question.parameters;
@@ -56,13 +56,13 @@ impl NonEvent {
     /// The protocol's question with this name, if it has one.
     pub(crate) fn named(word: &str, values: Vec<Datum>, facts: &Facts) -> Option<NonEvent> {
         let question = facts.profile.why_not.iter().find(|question| question.name == word)?;
-        Some(NonEvent::Question(question, values))
+        Some(NonEvent::ProtocolQuestion(question, values))
     }
 
     /// The question as a sentence.
     pub fn question_text(&self, names: &NodeNames) -> UiText {
         match self {
-            NonEvent::Question(question, values) if !lacks_node(values) => {
+            NonEvent::ProtocolQuestion(question, values) if !lacks_node(values) => {
                 // The actual value follows the arguments.
                 let parameters = question.parameters;
                 let names = parameters.iter().map(|parameter| parameter.name()).chain(["other"]);
@@ -81,12 +81,12 @@ impl NonEvent {
             open.extend(
                 (question.applicable_arguments)(facts)
                     .into_iter()
-                    .map(|values| NonEvent::Question(question, values)),
+                    .map(|values| NonEvent::ProtocolQuestion(question, values)),
             );
         }
         if let Some(node) = node.and_then(|node| facts.node(node)) {
             for event in ineffective_events(node, facts) {
-                open.push(NonEvent::Command(event.into()));
+                open.push(NonEvent::RejectedCommand(event.into()));
             }
         }
         open
@@ -115,7 +115,7 @@ impl NonEvent {
             });
         }
         words.expect_end()?;
-        Ok(NonEvent::Question(question, values))
+        Ok(NonEvent::ProtocolQuestion(question, values))
     }
 
     /// Parses a question that is a command, such as `deliver m3`. It must stand for a single event.
@@ -131,7 +131,7 @@ impl NonEvent {
         match grammar.parse(words)? {
             Some(
                 line @ (ScriptCommand::Event(_) | ScriptCommand::Message(..) | ScriptCommand::Restore(..)),
-            ) => Ok(NonEvent::Command(line)),
+            ) => Ok(NonEvent::RejectedCommand(line)),
             _ => Err(error_at("error.no-event", first)),
         }
     }
@@ -140,7 +140,7 @@ impl NonEvent {
     /// happens next.
     pub(super) fn answer_without_forecast(&self, past: &mut CausalHistory<'_>, facts: &Facts) -> WhyAnswer {
         match self {
-            NonEvent::Question(question, values) if !lacks_node(values) => {
+            NonEvent::ProtocolQuestion(question, values) if !lacks_node(values) => {
                 Inquiry { past, facts }.check_all(vec![Obstacle::OtherQuestion(question, values.clone())])
             }
             _ => self.answer(past, facts),
@@ -151,14 +151,14 @@ impl NonEvent {
     pub fn answer(&self, past: &mut CausalHistory<'_>, facts: &Facts) -> WhyAnswer {
         let mut inquiry = Inquiry { past, facts };
         let answer = match self {
-            NonEvent::Question(question, values) if lacks_node(values) => {
+            NonEvent::ProtocolQuestion(question, values) if lacks_node(values) => {
                 let values_after_node = &values[1..];
                 inquiry.answer_for_default_nodes(question, values_after_node)
             }
-            NonEvent::Question(question, values) => {
+            NonEvent::ProtocolQuestion(question, values) => {
                 inquiry.check_with_trial(inquiry.obstacles_of(question, values))
             }
-            NonEvent::Command(line) => inquiry.explain_command(line),
+            NonEvent::RejectedCommand(line) => inquiry.explain_command(line),
         };
         // Several obstacles may lead to the same outage.
         WhyAnswer { sentences: distinct(answer.sentences), ..answer }

@@ -7,7 +7,7 @@
 //! A present obstacle takes the place of an earlier one: if a node is cut off now, it does not matter which of the
 //! messages to it were dropped.
 
-use super::causal_history::{MessageFate, sent};
+use super::causal_history::{MessageFate, newest_sent};
 use super::grant::Exchange;
 use super::inquiry::Inquiry;
 use super::remedy::{self, Aim, Report};
@@ -24,7 +24,7 @@ impl Inquiry<'_, '_> {
         let mut has_trial = false;
         for obstacle in obstacles {
             let Some(aim) = Aim::of(&obstacle) else {
-                answer = answer.with(self.check(obstacle).unwrap_or_default());
+                answer = answer.followed_by(self.check(obstacle).unwrap_or_default());
                 continue;
             };
             has_trial = true;
@@ -46,13 +46,13 @@ impl Inquiry<'_, '_> {
     /// The sentences for all obstacles that apply, without trial runs.
     pub(super) fn check_all(&mut self, obstacles: Vec<Obstacle>) -> WhyAnswer {
         let answers = obstacles.into_iter().filter_map(|obstacle| self.check(obstacle));
-        answers.fold(WhyAnswer::default(), WhyAnswer::with)
+        answers.fold(WhyAnswer::default(), WhyAnswer::followed_by)
     }
 
     /// Checks one condition. Returns `None` if it prevented nothing.
     fn check(&mut self, obstacle: Obstacle) -> Option<WhyAnswer> {
         let findings = match obstacle {
-            Obstacle::Text(text) => WhyAnswer::new(given::qualify(text, self.past.history)),
+            Obstacle::Text(text) => WhyAnswer::new(given::hedge_for_given_state(text, self.past.history)),
             Obstacle::TextIfAssumptionsHold(text) if self.facts.assumptions_hold() => WhyAnswer::new(text),
             Obstacle::TextIfAssumptionsHold(_) => return None,
             // Only `check_with_trial` runs trials, so that a question which another one includes has none.
@@ -61,11 +61,11 @@ impl Inquiry<'_, '_> {
             // Earlier events.
             Obstacle::TextAtEvent(text, earlier) => {
                 let step_number = self.find_step(&earlier).unwrap_or(0);
-                self.past.cite(text, step_number)
+                self.past.answer_citing_step(text, step_number)
             }
             Obstacle::TextIfEvent(text, earlier) => {
                 let step_number = self.find_step(&earlier)?;
-                self.past.cite(text, step_number)
+                self.past.answer_citing_step(text, step_number)
             }
             Obstacle::TextNamingStep(text, earlier) => {
                 // The sentence mentions the step, but the step is not shown as evidence.
@@ -108,7 +108,7 @@ impl Inquiry<'_, '_> {
                 self.check_all(explain(self.facts, &election))
             }
             Obstacle::FromSentMessage(is_wanted, explain) => {
-                let (_, message) = sent(self.past, is_wanted)?;
+                let (_, message) = newest_sent(self.past, is_wanted)?;
                 self.check_all(explain(self.facts, &*message))
             }
             Obstacle::OtherQuestion(question, values) => self.check_all(self.obstacles_of(question, &values)),
@@ -125,7 +125,7 @@ impl Inquiry<'_, '_> {
         &mut self,
         is_wanted: &dyn Fn(&dyn AnyEnvelope) -> bool,
     ) -> Option<WhyAnswer> {
-        let (step_number, message) = sent(self.past, is_wanted)?;
+        let (step_number, message) = newest_sent(self.past, is_wanted)?;
         let fate = MessageFate::of(message.id(), step_number, self.past);
         if fate.arrived() {
             return None;

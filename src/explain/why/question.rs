@@ -4,7 +4,7 @@
 //! listed only while its premise is true. The same question about several nodes is listed once.
 //!
 //! An *action* is a rule that a node followed in a step, such as refusing a vote. The answer to a question is a list of
-//! [`Part`]s, so that the costly ones are computed only when it is asked.
+//! [`AnswerPart`]s, so that the costly ones are computed only when it is asked.
 
 use super::action::ExplainedAction;
 use super::{CausalHistory, NonEvent, Subject, WhyAnswer, merge};
@@ -29,16 +29,16 @@ pub struct Question {
     /// The wording.
     pub text: UiText,
     /// The parts of the answer, in order.
-    pub parts: Vec<Part>,
+    pub answer_parts: Vec<AnswerPart>,
 }
 
 /// A part of an answer. Those that take time are computed only when the question is asked.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Part {
+pub enum AnswerPart {
     /// A sentence that is already known.
     Sentence(UiText),
     /// Why a node did something in a step.
-    Action {
+    WhyAction {
         /// The step number.
         step: u64,
         /// The sentences that give the reason.
@@ -49,114 +49,116 @@ pub enum Part {
     /// The answer to `why-not`.
     WhyNot(NonEvent),
     /// Which nodes can win an election with their logs.
-    Winners,
+    ElectableNodes,
     /// Why a node timed out before it began to campaign in the step with this number.
-    Timeout(u64),
+    WhyTimeout { step: u64 },
 }
 
 /// What the user is looking at.
 #[derive(Clone, Copy, Debug)]
-pub struct Focus {
+pub struct ScreenContext {
     /// The first step that the explanation on the screen covers. It ends with the current step.
-    pub first_step: u64,
+    pub first_explained_step: u64,
     /// The selected node.
-    pub node: NodeId,
+    pub selected_node: NodeId,
     /// The selected message.
-    pub message: Option<MessageId>,
+    pub selected_message: Option<MessageId>,
 }
 
 impl Question {
     /// Asks why something has not happened.
     fn why_not(non_event: NonEvent, names: &NodeNames) -> Question {
-        Question::new(non_event.question_text(names), Part::WhyNot(non_event))
+        Question::new(non_event.question_text(names), AnswerPart::WhyNot(non_event))
     }
 
-    fn new(text: UiText, part: Part) -> Question {
-        Question { text, parts: vec![part] }
+    fn new(text: UiText, part: AnswerPart) -> Question {
+        Question { text, answer_parts: vec![part] }
     }
 
     /// Adds the parts of another question's answer that this one lacks.
     fn add_parts_of(&mut self, other: Question) {
-        let new_parts: Vec<Part> =
-            other.parts.into_iter().filter(|part| !self.parts.contains(part)).collect();
-        self.parts.extend(new_parts);
+        let new_parts: Vec<AnswerPart> =
+            other.answer_parts.into_iter().filter(|part| !self.answer_parts.contains(part)).collect();
+        self.answer_parts.extend(new_parts);
 
         // Actions come last, in the order of time.
-        self.parts.sort_by_key(|part| match part {
-            Part::Action { step, .. } | Part::Timeout(step) => *step,
+        self.answer_parts.sort_by_key(|part| match part {
+            AnswerPart::WhyAction { step, .. } | AnswerPart::WhyTimeout { step } => *step,
             _ => 0,
         });
     }
 
     /// The answer as it is shown.
     pub fn answer(&self, past: &mut CausalHistory<'_>, facts: &Facts) -> WhyAnswer {
-        let answers = self.parts.iter().map(|part| part.answer(past, facts));
-        answers.fold(WhyAnswer::default(), WhyAnswer::with).merged()
+        let answers = self.answer_parts.iter().map(|part| part.answer(past, facts));
+        answers.fold(WhyAnswer::default(), WhyAnswer::followed_by).with_sentences_merged()
     }
 }
 
-impl Part {
+impl AnswerPart {
     /// The sentences of this part, with their evidence.
     pub fn answer(&self, past: &mut CausalHistory<'_>, facts: &Facts) -> WhyAnswer {
         match self {
-            Part::Sentence(text) => WhyAnswer::new(text.clone()),
-            Part::Action { step, answer } => {
+            AnswerPart::Sentence(text) => WhyAnswer::new(text.clone()),
+            AnswerPart::WhyAction { step, answer } => {
                 WhyAnswer { sentences: answer.clone(), evidence_steps: vec![*step] }
             }
-            Part::Why(subject) => {
+            AnswerPart::Why(subject) => {
                 subject.answer(past, facts).unwrap_or_else(|error| WhyAnswer::new(error.message))
             }
-            Part::WhyNot(non_event) => non_event.answer_without_forecast(past, facts),
-            Part::Winners => leaders::winners(past, facts),
-            Part::Timeout(step) => past.explain_campaign(*step).unwrap_or_default(),
+            AnswerPart::WhyNot(non_event) => non_event.answer_without_forecast(past, facts),
+            AnswerPart::ElectableNodes => leaders::winners(past, facts),
+            AnswerPart::WhyTimeout { step } => past.explain_campaign(*step).unwrap_or_default(),
         }
     }
 }
 
 impl From<ExplainedAction> for Question {
     fn from(action: ExplainedAction) -> Question {
-        let silence = action.follows_timeout().then_some(Part::Timeout(action.step));
-        let mut question =
-            Question::new(action.question, Part::Action { step: action.step, answer: action.answer });
-        question.parts.extend(silence);
+        let silence = action.follows_timeout().then_some(AnswerPart::WhyTimeout { step: action.step });
+        let mut question = Question::new(
+            action.question,
+            AnswerPart::WhyAction { step: action.step, answer: action.answer },
+        );
+        question.answer_parts.extend(silence);
         question
     }
 }
 
 /// The most relevant questions, at most [`MAX_OFFERED`].
-pub fn offered(history: &History, facts: &Facts, focus: Focus) -> Vec<Question> {
-    Survey::new(history, facts, focus, None).offered()
+pub fn offered(history: &History, facts: &Facts, focus: ScreenContext) -> Vec<Question> {
+    QuestionCollector::new(history, facts, focus, None).offered()
 }
 
 /// Every question, the most relevant first.
-pub fn all(history: &History, facts: &Facts, focus: Focus) -> Vec<Question> {
-    Survey::new(history, facts, focus, None).all()
+pub fn all(history: &History, facts: &Facts, focus: ScreenContext) -> Vec<Question> {
+    QuestionCollector::new(history, facts, focus, None).all()
 }
 
 /// The state from which questions are collected. Each `about_…` method returns the questions of one kind.
 ///
-/// These are the questions that the lab can offer now. A [`Question`] has its wording and the [`Part`]s of its answer,
-/// most of which are computed only when it is asked.
-pub(crate) struct Survey<'a> {
+/// These are the questions that the lab can offer now. A [`Question`] has its wording and the [`AnswerPart`]s of its
+/// answer, most of which are computed only when it is asked.
+pub(crate) struct QuestionCollector<'a> {
     past: CausalHistory<'a>,
     facts: &'a Facts,
-    focus: Focus,
+    focus: ScreenContext,
     /// The step that the words on the screen lead with.
     explained: Option<&'a StepDescription>,
     /// What has not happened, although a node is waiting for it.
     open: Vec<NonEvent>,
 }
 
-impl<'a> Survey<'a> {
+impl<'a> QuestionCollector<'a> {
     pub fn new(
         history: &'a History,
         facts: &'a Facts,
-        focus: Focus,
+        focus: ScreenContext,
         explained: Option<&'a StepDescription>,
-    ) -> Survey<'a> {
+    ) -> QuestionCollector<'a> {
         let mut past = CausalHistory::new(history);
         let open = stuck::open_questions(&mut past, facts);
-        Survey { past, facts, focus, explained, open }
+        QuestionCollector { past, facts, focus, explained, open }
     }
 
     pub fn offered(mut self) -> Vec<Question> {
@@ -213,8 +215,8 @@ impl<'a> Survey<'a> {
             Vec::from_iter(self.about_winners()),
             Vec::from_iter(self.about_chosen()),
             Vec::from_iter(self.about_leader()),
-            Vec::from_iter(self.about_lag(self.focus.node)),
-            Vec::from_iter(self.about_state(self.focus.node).into_iter().next()),
+            Vec::from_iter(self.about_lag(self.focus.selected_node)),
+            Vec::from_iter(self.about_state(self.focus.selected_node).into_iter().next()),
         ];
 
         let mut questions = Vec::new();
@@ -234,7 +236,7 @@ impl<'a> Survey<'a> {
             let guarantee = violation.guarantee;
             let text = UiText::plain("question.violation")
                 .with("kind", UiText::plain(format!("guarantee.{guarantee}.name")));
-            questions.push(Question::new(text, Part::Why(Subject::Guarantee(guarantee))));
+            questions.push(Question::new(text, AnswerPart::Why(Subject::Violation(guarantee))));
         }
         questions
     }

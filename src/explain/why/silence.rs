@@ -93,7 +93,10 @@ impl CausalHistory<'_> {
     /// a ballot.
     pub(super) fn explain_timeout(&mut self, step_number: u64) -> Option<WhyAnswer> {
         let wait = self.wait_until(step_number)?;
-        Some(self.cite(wait.text("why.timed-out"), step_number).with(self.explain_wait(&wait)))
+        Some(
+            self.answer_citing_step(wait.text("why.timed-out"), step_number)
+                .followed_by(self.explain_wait(&wait)),
+        )
     }
 
     /// Why a node timed out before it began to campaign in this step. With PreVote, that was in an earlier step.
@@ -153,7 +156,7 @@ impl CausalHistory<'_> {
         let mut leaderships = self.leaderships_before(wait.fired);
         let failure = self.explain_failure(wait, &mut leaderships);
         if due > Some(self.time_of(wait.fired)) {
-            return WhyAnswer::new(wait.text("why.silence-forced")).with(failure);
+            return WhyAnswer::new(wait.text("why.silence-forced")).followed_by(failure);
         }
 
         let mut answer = failure;
@@ -162,9 +165,9 @@ impl CausalHistory<'_> {
             if leaderships.is_empty() && !answer.has_sentences() {
                 answer.add_sentence(wait.text("why.silence-no-leader"));
             }
-            answer = answer.with(self.explain_silence(&leaderships, wait));
+            answer = answer.followed_by(self.explain_silence(&leaderships, wait));
         }
-        answer.with(self.explain_short_timer(wait, due.unwrap_or(0)).unwrap_or_default())
+        answer.followed_by(self.explain_short_timer(wait, due.unwrap_or(0)).unwrap_or_default())
     }
 
     /// What became of the election or ballot that the node was waiting for, if there was one and it has failed. Removes
@@ -197,7 +200,8 @@ impl CausalHistory<'_> {
             for (cause, steps) in grouped(self.causes_of_silence(leadership, wait)) {
                 let text = wait.text(cause.key()).with("from", leadership.leader).with("role", role);
                 let step_number = cause.fault_step().unwrap_or(steps[0]);
-                answer = answer.with(self.cite(text.with("count", steps.len()), step_number));
+                answer =
+                    answer.followed_by(self.answer_citing_step(text.with("count", steps.len()), step_number));
             }
         }
         answer
@@ -210,7 +214,7 @@ impl CausalHistory<'_> {
         let (step_number, _) = self.last_event(wait.fired, is_change)?;
 
         let is_short = due < self.time_of(wait.started) + shortest_ms;
-        is_short.then(|| self.cite(wait.text("why.silence-short-timer"), step_number))
+        is_short.then(|| self.answer_citing_step(wait.text("why.silence-short-timer"), step_number))
     }
 
     fn leaderships_before(&self, step_number: u64) -> Vec<Leadership> {

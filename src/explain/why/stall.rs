@@ -11,40 +11,40 @@ use crate::sim::history::History;
 
 /// The description of a stalled round.
 #[derive(Debug)]
-pub struct Stall {
+pub struct StalledRound {
     /// The round's title, which opens the notice unless the first sentence names the round.
     pub title: UiText,
     pub(crate) needs_title: bool,
     /// What is true of the round, and where the missing nodes stand.
     pub sentences: Vec<UiText>,
     /// The keys to press.
-    pub advice: Vec<UiText>,
+    pub key_advice: Vec<UiText>,
     /// Whether a missing node is behind a cut link that a message may still try to cross.
-    pub(crate) has_cut: bool,
+    pub(crate) is_blocked_by_cut: bool,
     /// Whether too few of its voters are running, so that healing the network is not enough.
-    pub(crate) lacks_nodes: bool,
+    pub(crate) has_too_few_running: bool,
     /// Whether a new ballot would spread the decision, and the sentences do not say how to begin one.
-    pub(crate) needs_ballot: bool,
+    pub(crate) needs_new_ballot: bool,
     /// A node that lacks the decision, and would learn it by proposing.
-    pub(crate) learner: Option<NodeId>,
+    pub(crate) node_lacking_decision: Option<NodeId>,
     /// Whether the round's protocol has marked it as unable to advance.
-    pub(crate) is_stuck: bool,
+    pub(crate) cannot_advance: bool,
     /// The node whose round it is.
     pub owner: NodeId,
 }
 
-impl Stall {
+impl StalledRound {
     /// Describes the newest stalled round of a node that `matters`.
     pub(crate) fn find(
         rounds: &[TrackedRound],
         matters: impl Fn(NodeId) -> bool,
         history: &History,
         facts: &Facts,
-    ) -> Option<Stall> {
+    ) -> Option<StalledRound> {
         for (index, round) in rounds.iter().enumerate().rev() {
             let Some(owner) = round.owner else { continue };
             if is_current(index, rounds, facts) && matters(owner) && !facts.has_traffic(owner) {
-                return Some(Stall::of(round, owner, &CausalHistory::new(history), facts));
+                return Some(StalledRound::of(round, owner, &CausalHistory::new(history), facts));
             }
         }
         None
@@ -52,31 +52,31 @@ impl Stall {
 
     /// The sentences, followed by the advice.
     pub fn texts(&self) -> impl Iterator<Item = &UiText> {
-        self.sentences.iter().chain(&self.advice)
+        self.sentences.iter().chain(&self.key_advice)
     }
 
-    fn of(round: &TrackedRound, owner: NodeId, past: &CausalHistory<'_>, facts: &Facts) -> Stall {
-        let mut stall = Stall {
+    fn of(round: &TrackedRound, owner: NodeId, past: &CausalHistory<'_>, facts: &Facts) -> StalledRound {
+        let mut stall = StalledRound {
             title: round.title.clone(),
             needs_title: round.stall_sentence.is_none(),
             sentences: Vec::from_iter(round.stall_sentence.clone()),
-            advice: Vec::new(),
-            has_cut: false,
-            lacks_nodes: false,
-            needs_ballot: false,
-            learner: None,
-            is_stuck: matches!(round.state, RoundState::Stuck(_)),
+            key_advice: Vec::new(),
+            is_blocked_by_cut: false,
+            has_too_few_running: false,
+            needs_new_ballot: false,
+            node_lacking_decision: None,
+            cannot_advance: matches!(round.state, RoundState::Stuck(_)),
             owner,
         };
         match &round.waiting_for {
             Some(WaitingFor::Replies(tally)) => {
                 let running = tally.voters.all().without(facts.down().union(facts.paused()));
-                stall.lacks_nodes = !tally.voters.is_quorum(tally.counted.union(running));
+                stall.has_too_few_running = !tally.voters.is_quorum(tally.counted.union(running));
                 stall.add_standings(&tally.uncounted_voters(), past, facts);
             }
             Some(WaitingFor::UninformedNodes(missing)) => {
                 stall.add_standings(missing, past, facts);
-                if round.kind == RoundKind::Decision && !stall.has_cut {
+                if round.kind == RoundKind::Decision && !stall.is_blocked_by_cut {
                     stall.add_way_to_learn(missing, facts);
                 }
             }
@@ -103,8 +103,8 @@ impl Stall {
             facts.connected_to(*node).intersection(facts.config.acceptors()).len() >= facts.config.quorum()
         };
         let proposer = missing.nodes.intersection(facts.config.proposers()).iter().find(can_run_ballot);
-        self.needs_ballot = proposer.is_none() && !facts.has_cuts();
-        self.learner = proposer;
+        self.needs_new_ballot = proposer.is_none() && !facts.has_cuts();
+        self.node_lacking_decision = proposer;
         if proposer.is_none() {
             self.sentences.push("round.not-resent".into());
         }
@@ -121,7 +121,7 @@ impl Stall {
         for node in nodes.iter() {
             let standing = Standing::of(node, exchange, past, facts);
             let is_cut = matches!(standing, Standing::CutOff | Standing::Cut(_));
-            self.has_cut |= is_cut && may_resume(exchange.owner, node, facts);
+            self.is_blocked_by_cut |= is_cut && may_resume(exchange.owner, node, facts);
 
             // News is neither asked for nor confirmed, and the round's own sentence has named who lacks it.
             let is_about_reply = matches!(standing, Standing::Unconfirmed | Standing::NotAsked);

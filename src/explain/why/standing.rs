@@ -4,7 +4,7 @@
 //! present obstacle takes the place of an earlier one: if a node is cut off now, it does not matter which of the
 //! messages to it were dropped.
 
-use super::causal_history::{MessageFate, sent};
+use super::causal_history::{MessageFate, newest_sent};
 use super::inquiry::Inquiry;
 use super::{CausalHistory, WhyAnswer};
 use crate::model::overview::{AwaitedNodes, RoundMessages};
@@ -84,15 +84,15 @@ impl Standing {
     ) -> Standing {
         let is_request =
             |message: &dyn AnyEnvelope| message.sent_in_step() <= until && exchange.is_request(message, node);
-        let Some((_, request)) = sent(past, is_request) else { return Standing::NotAsked };
+        let Some((_, request)) = newest_sent(past, is_request) else { return Standing::NotAsked };
 
-        let has_arrived = |fate: MessageFate| fate.arrived() && fate.shown() <= until;
+        let has_arrived = |fate: MessageFate| fate.arrived() && fate.step_to_show() <= until;
         let fate = fate_of(&*request, past);
         if !has_arrived(fate) {
             return Standing::Undelivered(Leg::Request, Transit::Lost, request);
         }
 
-        let replies = sent_in(fate.shown(), past);
+        let replies = sent_in(fate.step_to_show(), past);
         match replies.iter().find(|reply| exchange.is_grant(reply.as_ref(), node)) {
             Some(grant) if has_arrived(fate_of(&**grant, past)) => Standing::Uncounted,
             Some(grant) => Standing::Undelivered(Leg::Reply, Transit::Lost, Arc::clone(grant)),
@@ -177,7 +177,7 @@ impl Inquiry<'_, '_> {
         for node in missing.nodes.iter() {
             let standing = Standing::of(node, exchange, self.past, self.facts);
             match self.explain_standing(node, &standing, exchange) {
-                Some(findings) => answer = answer.with(findings),
+                Some(findings) => answer = answer.followed_by(findings),
                 None => without_evidence.push((node, standing)),
             }
         }
@@ -209,7 +209,7 @@ impl Inquiry<'_, '_> {
             Standing::Uncounted | Standing::NotAsked => None,
         };
 
-        Some(refusal.unwrap_or_default().with(detail?))
+        Some(refusal.unwrap_or_default().followed_by(detail?))
     }
 
     /// The reason that a node recorded, if it did not agree to the last request that reached it.

@@ -4,7 +4,7 @@
 //! has [`WhyAnswer::sentences`], and [`WhyAnswer::evidence_steps`] lists the steps that are their evidence, where 0 is the
 //! start. Questions refer to a field by its [`Field::why_name`].
 
-use super::causal_history::sent;
+use super::causal_history::newest_sent;
 use super::inquiry::Inquiry;
 use super::{Phrasing, StateLocation, WhyAnswer, field_text, is_empty, is_role};
 use crate::model::{Datum, Diagnostic, EarlierEvent, Field, FieldPart, NodeFacts, NodeId, Selector, UiText};
@@ -22,7 +22,7 @@ impl Inquiry<'_, '_> {
         let step_number = self.past.unchanged_since(place, self.past.next_step()).unwrap_or(0);
         let node = if let StateLocation::Field(node, _) = place { self.facts.node(node) } else { None };
         let phrasing = if step_number == 0 { Phrasing::SinceStart } else { Phrasing::SinceEvent };
-        self.past.cite(place.sentence(phrasing, node), step_number)
+        self.past.answer_citing_step(place.sentence(phrasing, node), step_number)
     }
 
     /// The fields of a node, each with the event that wrote it. The newest of these events comes first.
@@ -36,7 +36,7 @@ impl Inquiry<'_, '_> {
         for field in fields {
             let findings = self.explain_field(node, field);
             if !self.is_unused(node, field, &findings) {
-                answer = answer.with(findings);
+                answer = answer.followed_by(findings);
             }
         }
 
@@ -96,7 +96,7 @@ impl Inquiry<'_, '_> {
 
         let step_number = self.find_step(&EarlierEvent::RaisedTo(node, part, minimum));
         let text = field_text(node, part, "-reached").with("index", minimum).with("value", value);
-        Ok(self.past.cite(text, step_number.unwrap_or(0)))
+        Ok(self.past.answer_citing_step(text, step_number.unwrap_or(0)))
     }
 
     /// Explains a whole field, by the first special case that applies, or else by the event that wrote it.
@@ -126,14 +126,14 @@ impl Inquiry<'_, '_> {
         if !is_volatile || !self.facts.down().contains(node) {
             return None;
         }
-        Some(self.explain_stop(node)?.and(UiText::plain("why.memory-lost").with("node", node)))
+        Some(self.explain_stop(node)?.with_sentence(UiText::plain("why.memory-lost").with("node", node)))
     }
 
     /// Says so if a Paxos proposer learned the decision in phase 1, and therefore never proposed the value that it
     /// holds.
     fn explain_unsent_proposal(&mut self, node: NodeId, field: &'static Field) -> Option<WhyAnswer> {
         let ballot = classify::finished_ballot(self.facts.node(node)?, field)?;
-        let proposal = sent(self.past, |message| {
+        let proposal = newest_sent(self.past, |message| {
             message.kind().script_name == "propose" && message.field("ballot").as_ref() == Some(&ballot)
         });
         if proposal.is_some() {
@@ -154,7 +154,7 @@ impl Inquiry<'_, '_> {
         let omitted = slots.len().saturating_sub(MAX_SLOTS);
         let mut answer = WhyAnswer::default();
         for slot in &slots[omitted..] {
-            answer = answer.with(self.explain_place(StateLocation::Field(node, field.index(*slot))));
+            answer = answer.followed_by(self.explain_place(StateLocation::Field(node, field.index(*slot))));
         }
         if omitted > 0 {
             // The argument `field` keeps this sentence from being dropped as a duplicate of the one about another

@@ -4,7 +4,7 @@
 //! answer is [`WhyAnswer`]: its sentences, and the steps that are their evidence. A *moment* is the state after a
 //! step, with an id that is unique across the branches of the history.
 
-use super::causal_history::{CausalHistory, MessageFate, about_message, sent};
+use super::causal_history::{CausalHistory, MessageFate, message_reference, newest_sent};
 use super::inquiry::Inquiry;
 use super::{WhyAnswer, given};
 use crate::expr::fact_table;
@@ -28,20 +28,23 @@ pub enum Subject {
     /// A message and its fate.
     Message(MessageId),
     /// A field of a node, or a part of it.
-    Part(NodeId, FieldPart),
+    Field(NodeId, FieldPart),
     /// A numeric field of a node having reached at least this value.
-    Reached(NodeId, FieldPart, u64),
+    FieldAtLeast(NodeId, FieldPart, u64),
     /// The violation of the guarantee with this id.
-    Guarantee(&'static str),
-    /// The answer to the client request with this number, from 1.
-    Answer(u64),
+    Violation(&'static str),
+    /// The answer to a client request.
+    ClientReply {
+        /// The number of the request, from 1.
+        request: u64,
+    },
     /// The chosen values.
-    Chosen,
+    ChosenValues,
 }
 
 impl Subject {
     /// The first words of all questions.
-    pub fn words(profile: &Profile) -> Vec<&'static str> {
+    pub fn first_words(profile: &Profile) -> Vec<&'static str> {
         let mut words: Vec<&'static str> = profile.why_fields().map(|field| field.why_name).collect();
         words.extend(["moment", "step", "answer"]);
         if profile.log_field.is_some() {
@@ -93,19 +96,19 @@ impl Subject {
             return find_message(first, address, past);
         }
         if let Some(guarantee) = profile.guarantees.iter().find(|guarantee| guarantee.id == first.text) {
-            return Ok(Subject::Guarantee(guarantee.id));
+            return Ok(Subject::Violation(guarantee.id));
         }
 
         if first.text == "entry"
             && let Some(log) = profile.log_field
         {
             let node = grammar.expect_node(words)?;
-            return Ok(Subject::Part(node, log.index(need_index(words)?)));
+            return Ok(Subject::Field(node, log.index(need_index(words)?)));
         }
 
         match first.text {
-            "answer" => Ok(Subject::Answer(need_index(words)?)),
-            "chosen" if chosen_values_reader(profile).is_some() => Ok(Subject::Chosen),
+            "answer" => Ok(Subject::ClientReply { request: need_index(words)? }),
+            "chosen" if chosen_values_reader(profile).is_some() => Ok(Subject::ChosenValues),
             "moment" => Ok(Subject::Moment(moment_id(expect_number(words)?))),
             "step" => {
                 // A number that is not a step of the current branch is taken as the id of a moment.
@@ -128,9 +131,9 @@ impl Subject {
     ) -> Result<Subject, Diagnostic> {
         let is_numeric = matches!(past.cluster().node(node).read(field.whole()), Datum::Number(_));
         if is_numeric && let Some(value) = words.next() {
-            return Ok(Subject::Reached(node, field.whole(), parse_index(value)?));
+            return Ok(Subject::FieldAtLeast(node, field.whole(), parse_index(value)?));
         }
-        Ok(Subject::Part(node, field.whole()))
+        Ok(Subject::Field(node, field.whole()))
     }
 
     /// Answers the question. Fails if the subject does not exist in this run.
@@ -138,10 +141,11 @@ impl Subject {
         let answer = self.find_events(past, facts)?;
 
         // No message leads to a timeout, so the chain of causes would end there.
-        let is_about_node = !matches!(self, Subject::Guarantee(_) | Subject::Answer(_) | Subject::Chosen);
+        let is_about_node =
+            !matches!(self, Subject::Violation(_) | Subject::ClientReply { .. } | Subject::ChosenValues);
         let evidence = answer.evidence_steps.iter().filter(|_| is_about_node);
         let timeout = evidence.copied().find_map(|step_number| past.explain_timeout(step_number));
-        Ok(answer.with(timeout.unwrap_or_default()))
+        Ok(answer.followed_by(timeout.unwrap_or_default()))
     }
 
     fn find_events(&self, past: &mut CausalHistory<'_>, facts: &Facts) -> Result<WhyAnswer, Diagnostic> {
@@ -155,11 +159,11 @@ impl Subject {
             }
             Subject::Node(node) => Ok(inquiry.explain_node(node)),
             Subject::Message(id) => inquiry.explain_message(id),
-            Subject::Part(node, part) => inquiry.explain_part(node, part),
-            Subject::Reached(node, part, least) => inquiry.explain_reached(node, part, least),
-            Subject::Guarantee(id) => inquiry.explain_violation(id),
-            Subject::Answer(number) => inquiry.explain_answer(number),
-            Subject::Chosen => Ok(inquiry.explain_chosen()),
+            Subject::Field(node, part) => inquiry.explain_part(node, part),
+            Subject::FieldAtLeast(node, part, least) => inquiry.explain_reached(node, part, least),
+            Subject::Violation(id) => inquiry.explain_violation(id),
+            Subject::ClientReply { request: number } => inquiry.explain_answer(number),
+            Subject::ChosenValues => Ok(inquiry.explain_chosen()),
         }
     }
 }
@@ -171,7 +175,7 @@ impl Inquiry<'_, '_> {
         let chosen = read(&self.facts.safety);
         let choices = chosen.items().unwrap_or_default();
         if choices.is_empty() {
-            return WhyAnswer::new(given::qualify(
+            return WhyAnswer::new(given::hedge_for_given_state(
                 UiText::plain("why-not.nothing-chosen"),
                 self.past.history,
             ));
@@ -195,16 +199,16 @@ impl Inquiry<'_, '_> {
             Datum::Record(slot_and_value) => text.arguments.extend(slot_and_value.iter().cloned()),
             value => text = text.with("value", value.clone()),
         }
-        self.past.cite(text, number)
+        self.past.answer_citing_step(text, number)
     }
 
     /// The event that sent a message, and the fate of the message.
     fn explain_message(&self, id: MessageId) -> Result<WhyAnswer, Diagnostic> {
-        let Some((number, message)) = sent(self.past, |message| message.id() == id) else {
+        let Some((number, message)) = newest_sent(self.past, |message| message.id() == id) else {
             return Err(Diagnostic::from_key("why.no-message").with("message", id.to_string()));
         };
         let sending =
-            about_message(&*message, self.past.history.cluster().names()).reworded("why.message-sent");
+            message_reference(&*message, self.past.history.cluster().names()).reworded("why.message-sent");
 
         let mut answer = WhyAnswer::new(sending.with("moment", number).with("is", "")).with_evidence(number);
         answer.add_sentences(MessageFate::of(id, number, self.past).answer(self.past).sentences);
@@ -218,15 +222,18 @@ impl Inquiry<'_, '_> {
             return Err(Diagnostic::from_key("why.holds").with("guarantee", String::from(id)));
         };
 
-        let cause = match self.past.culprit(violation) {
-            Some(action) => action.findings(),
+        let cause = match self.past.bug_action_behind(violation) {
+            Some(action) => action.into_answer(),
             None => self.past.explain_lost_disks(violation),
         };
         let when = UiText::plain("why.broken-at").with("moment", violation.step);
 
         // The violating step is the first piece of evidence, although the sentences begin with its cause.
-        let answer =
-            WhyAnswer::default().with_evidence(violation.step).with(cause).and(violation.text()).and(when);
+        let answer = WhyAnswer::default()
+            .with_evidence(violation.step)
+            .followed_by(cause)
+            .with_sentence(violation.text())
+            .with_sentence(when);
         Ok(answer.with_evidence_from(self.past.contradicted_steps(violation)))
     }
 }
@@ -242,7 +249,8 @@ fn field_named(name: Word<'_>, profile: &'static Profile) -> Result<&'static Fie
     };
 
     let unknown = || {
-        Diagnostic::unknown_word("error.subject", name.text, Subject::words(profile)).at_column(name.column)
+        Diagnostic::unknown_word("error.subject", name.text, Subject::first_words(profile))
+            .at_column(name.column)
     };
     with_word(name.text).or_else(by_other_name).ok_or_else(unknown)
 }
@@ -293,7 +301,7 @@ fn find_message(
             }
             // Among the earlier messages, only the newest can be addressed.
             if nth == 1
-                && let Some((_, message)) = sent(past, |message| address.matches(message))
+                && let Some((_, message)) = newest_sent(past, |message| address.matches(message))
             {
                 return Ok(Subject::Message(message.id()));
             }

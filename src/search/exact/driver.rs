@@ -1,7 +1,7 @@
 //! Builds a run by applying events to a copy of a cluster, so that every step is one that the real nodes take.
 //!
 //! A method returns `None` if the cluster cannot do what it asks, so that the caller can give up with `?`. The methods
-//! for each protocol are in `raft_run`, `paxos_run` and `occurrence`.
+//! for each protocol are in `raft_run`, `paxos_run` and `reachability`.
 
 use crate::model::{AnyEnvelope, Event, MessageKind, NodeId};
 use crate::search::outage;
@@ -10,23 +10,23 @@ use std::sync::Arc;
 
 /// A cluster, and the events that have been applied to it.
 #[derive(Debug)]
-pub(super) struct Driver {
+pub(super) struct RunBuilder {
     pub sim: Box<dyn Simulation>,
     pub events: Vec<Event>,
 }
 
-impl Driver {
+impl RunBuilder {
     /// Begins a run that first ends any outage.
-    pub fn new(from: &dyn Simulation) -> Option<Driver> {
-        let mut driver = Driver { sim: from.fork(), events: Vec::new() };
+    pub fn new(from: &dyn Simulation) -> Option<RunBuilder> {
+        let mut driver = RunBuilder { sim: from.fork(), events: Vec::new() };
         for event in outage::repair_events(&from.facts()) {
             driver.apply(event)?;
         }
         Some(driver)
     }
 
-    pub fn fork(&self) -> Driver {
-        Driver { sim: self.sim.fork(), events: self.events.clone() }
+    pub fn fork(&self) -> RunBuilder {
+        RunBuilder { sim: self.sim.fork(), events: self.events.clone() }
     }
 
     /// Applies an event. Returns `None` if it is impossible.

@@ -1,8 +1,8 @@
 //! What has become of a client's write, whatever the client was told.
 //!
 //! A client without a reply cannot know whether its write has committed, may still commit, or never will. And in a
-//! faulty run, a confirmed write can be lost. The simulator sees all nodes, so it can tell, and that is the [`Fate`].
-//! Each attempt has its own fate, because a retry may commit a command whose first attempt never will.
+//! faulty run, a confirmed write can be lost. The simulator sees all nodes, so it can tell, and that is the
+//! [`WriteFate`]. Each attempt has its own fate, because a retry may commit a command whose first attempt never will.
 //!
 //! Statements about the future are made only under the assumptions of the [exact verdicts](super), and agree with them.
 //! Fates are computed after every key press, so the common cases are decided without a search or a pass over a log.
@@ -25,7 +25,7 @@ use entries::EntryFates;
 
 /// What is true of a write, beyond what its client knows.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Fate {
+pub(crate) enum WriteFate {
     /// It is committed, or chosen.
     Committed,
     /// Some run commits it, without a retry.
@@ -35,17 +35,17 @@ pub(crate) enum Fate {
     /// No acceptor holds its value.
     NotAccepted,
     /// The primary has it, which says nothing about the future.
-    HeldBy(NodeId),
+    HeldByPrimary(NodeId),
     /// It was confirmed, but no log or message has it.
-    Lost,
+    ConfirmedButLost,
     /// It was confirmed, but this node lacks it although it must have it.
-    MissingAt(NodeId),
+    ConfirmedButMissingAt(NodeId),
     /// It was confirmed, but this other value was chosen or decided too.
-    Contradicted(Option<Command>),
+    OtherValueChosen(Option<Command>),
 }
 
 /// Finds the fates of the writes in one state.
-pub(crate) struct Fates<'a> {
+pub(crate) struct WriteFates<'a> {
     sim: &'a dyn Simulation,
     facts: &'a Facts,
     /// Whether the run has had no bug, lost disk or violation, so that its future follows from the rules.
@@ -53,20 +53,20 @@ pub(crate) struct Fates<'a> {
     entries: EntryFates<'a>,
 }
 
-impl<'a> Fates<'a> {
+impl<'a> WriteFates<'a> {
     /// `is_reachable` says whether the run began in a state that correct nodes can reach.
-    pub fn new(sim: &'a dyn Simulation, facts: &'a Facts, is_reachable: bool) -> Fates<'a> {
+    pub fn new(sim: &'a dyn Simulation, facts: &'a Facts, is_reachable: bool) -> WriteFates<'a> {
         let is_predictable = is_reachable && facts.assumptions_hold();
-        Fates { sim, facts, is_predictable, entries: EntryFates::new(facts, is_predictable) }
+        WriteFates { sim, facts, is_predictable, entries: EntryFates::new(facts, is_predictable) }
     }
 
     /// Whether the protocol says "chosen" where others say "committed".
-    pub fn chooses_values(&self) -> bool {
+    pub fn says_chosen_for_committed(&self) -> bool {
         runs_protocol::<Paxos>(self.facts) || runs_protocol::<MultiPaxos>(self.facts)
     }
 
     /// The fate of an attempt, or `None` if nothing is established beyond what its client knows.
-    pub fn of(&self, request: &Request, attempt: &Attempt, is_retried: bool) -> Option<Fate> {
+    pub fn of(&self, request: &Request, attempt: &Attempt, is_retried: bool) -> Option<WriteFate> {
         if request.is_read() {
             return None;
         }
@@ -80,12 +80,12 @@ impl<'a> Fates<'a> {
     }
 
     /// The first index from which no entry of a node's log can ever commit.
-    pub fn doomed_from(&self, node: NodeId) -> Option<u64> {
-        if runs_protocol::<Raft>(self.facts) { self.entries.doomed_from(node) } else { None }
+    pub fn first_uncommittable_index(&self, node: NodeId) -> Option<u64> {
+        if runs_protocol::<Raft>(self.facts) { self.entries.first_uncommittable_index(node) } else { None }
     }
 
     /// What has gone wrong with a write that was confirmed to its client, if anything.
-    fn after_reply(&self, request: &Request, attempt: &Attempt) -> Option<Fate> {
+    fn after_reply(&self, request: &Request, attempt: &Attempt) -> Option<WriteFate> {
         // In a correct run, a confirmed write is safe.
         if self.is_predictable {
             return None;
@@ -97,7 +97,7 @@ impl<'a> Fates<'a> {
         } else if runs_protocol::<TwoPhaseCommit>(facts) {
             let transaction = attempt.ticket.index;
             split_transaction(facts, transaction)
-        } else if self.chooses_values() {
+        } else if self.says_chosen_for_committed() {
             values::rival_value(facts, request.reply()?)
         } else {
             None
@@ -105,7 +105,7 @@ impl<'a> Fates<'a> {
     }
 
     /// The fate of a write whose client is still waiting, or will never get a reply.
-    fn without_reply(&self, request: &Request, attempt: &Attempt, is_retried: bool) -> Option<Fate> {
+    fn without_reply(&self, request: &Request, attempt: &Attempt, is_retried: bool) -> Option<WriteFate> {
         let facts = self.facts;
         if runs_protocol::<Raft>(facts) {
             return self.entries.of_write(request, attempt.ticket);
@@ -118,13 +118,13 @@ impl<'a> Fates<'a> {
         if is_retried {
             return match request.without_refused_attempts() {
                 Some(only) => self.without_reply(&only, attempt, false),
-                None => attempt.has_taken_effect.then_some(Fate::Committed),
+                None => attempt.has_taken_effect.then_some(WriteFate::Committed),
             };
         }
 
         let is_committed = facts.profile.was_executed(request, &facts.safety);
         if is_committed {
-            return Some(Fate::Committed);
+            return Some(WriteFate::Committed);
         }
         if !self.is_predictable {
             return None;
@@ -136,7 +136,7 @@ impl<'a> Fates<'a> {
             values::in_slots(self.sim, facts, request)
         } else if runs_protocol::<TwoPhaseCommit>(facts) && !request.is_pending() {
             // The coordinator replies in the step in which it commits, and a crash aborts its open transactions.
-            Some(Fate::NeverCommits)
+            Some(WriteFate::NeverCommits)
         } else {
             None
         }
@@ -144,11 +144,15 @@ impl<'a> Fates<'a> {
 }
 
 /// The fate of a confirmed transaction, if some participant has violated its atomicity and has not committed it since.
-fn split_transaction(facts: &Facts, number: u64) -> Option<Fate> {
+fn split_transaction(facts: &Facts, number: u64) -> Option<WriteFate> {
     let mut violations = facts.safety.violations.iter();
     let violation = violations.find(|violation| violation.number("transaction") == number)?;
     let Datum::Node(participant) = violation.value("other") else { return None };
 
     let state = facts.node(participant)?.state_as::<TwoPhaseCommit>().state_of(number);
-    if matches!(state, Some(TransactionState::Commit)) { None } else { Some(Fate::MissingAt(participant)) }
+    if matches!(state, Some(TransactionState::Commit)) {
+        None
+    } else {
+        Some(WriteFate::ConfirmedButMissingAt(participant))
+    }
 }

@@ -5,12 +5,12 @@
 //!
 //! It is not enough to ask who can win now. A leader can overwrite a follower's log with one that is less up-to-date,
 //! and the follower then votes for candidates that it would have refused. So the search is breadth-first over the logs
-//! of all nodes, and each [`Move`] changes one log.
+//! of all nodes, and each [`LogChange`] changes one log.
 //!
 //! What a node does in a term never depends on a later term, so any run can be sorted by term. The moves therefore come
 //! in two stages:
 //!
-//! 1. The [`Sender`]s of terms that have already begun act, in the order of their terms.
+//! 1. The [`PossibleLeader`]s of terms that have already begun act, in the order of their terms.
 //! 2. In new terms, any node whose log is at least as up-to-date as those of a majority can be elected, and can copy a
 //!    prefix of its log to another node.
 //!
@@ -21,7 +21,7 @@
 //! entries help no further node to win.
 
 use super::log_tree::{EMPTY, LogEnd, LogTree, Position};
-use super::winners::{Move, Winner, Winners};
+use super::winners::{LogChange, PossibleWinner, PossibleWinners};
 use crate::model::{MAX_NODES, MessageId, NodeId, NodeSet, majority_size};
 use std::collections::BTreeSet;
 
@@ -30,7 +30,7 @@ pub(super) const MAX_STATES: usize = 200_000;
 
 /// A node that can still change logs in a term that has already begun.
 #[derive(Clone, Debug)]
-pub(super) struct Sender {
+pub(super) struct PossibleLeader {
     pub node: NodeId,
     pub term: u64,
     /// The nodes that have not moved on to a later term.
@@ -46,23 +46,23 @@ pub(super) enum SenderRole {
     /// It can become leader, with the votes that it was granted and those of nodes that may still answer.
     Candidate { granted: NodeSet, undecided: NodeSet },
     /// It is no longer leader, but these messages of its term are in flight.
-    FormerLeader(Vec<Append>),
+    FormerLeader(Vec<AppendInFlight>),
 }
 
 /// An AppendEntries in flight.
 #[derive(Clone, Debug)]
-pub(super) struct Append {
+pub(super) struct AppendInFlight {
     pub id: MessageId,
     pub to: NodeId,
     pub prev_log_index: usize,
     /// The terms in the sender's log, up to the last entry of the message.
-    pub log: Vec<u64>,
+    pub sender_log_terms: Vec<u64>,
 }
 
-impl Append {
+impl AppendInFlight {
     /// The entries that the receiver must have to pass the consistency check (§5.3).
     fn required_prefix(&self) -> &[u64] {
-        &self.log[..self.prev_log_index]
+        &self.sender_log_terms[..self.prev_log_index]
     }
 }
 
@@ -108,7 +108,7 @@ struct Change {
 
 /// A move, and the state after it.
 struct Successor {
-    last_move: Move,
+    last_move: LogChange,
     state: State,
 }
 
@@ -117,7 +117,7 @@ struct Successor {
 struct Edge {
     /// The index of the previous state in [`LogSearch::visited`].
     parent: usize,
-    last_move: Move,
+    last_move: LogChange,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -132,19 +132,19 @@ struct Visited {
 pub(super) struct LogSearch<'a> {
     tree: LogTree,
     node_count: u8,
-    senders: &'a [Sender],
+    senders: &'a [PossibleLeader],
     /// For each sender, its log with one more entry of its term.
     extended_logs: Vec<Position>,
     /// All states so far, in the order of their discovery. This is also the queue of the search.
     visited: Vec<Visited>,
     /// The [canonical](State::canonical) forms of those states.
     seen: BTreeSet<State>,
-    winners: Winners,
+    winners: PossibleWinners,
 }
 
 impl<'a> LogSearch<'a> {
     /// Searches from logs that satisfy Log Matching, with senders sorted by term. Returns `None` if it gives up.
-    pub fn run(logs: &[Vec<u64>], senders: &'a [Sender], max_states: usize) -> Option<LogSearch<'a>> {
+    pub fn run(logs: &[Vec<u64>], senders: &'a [PossibleLeader], max_states: usize) -> Option<LogSearch<'a>> {
         let mut search = LogSearch::new(logs, senders);
 
         let mut start = State { stage: Stage::Start, logs: [EMPTY; MAX_NODES as usize] };
@@ -173,14 +173,14 @@ impl<'a> LogSearch<'a> {
     }
 
     /// Builds the tree of all logs that the nodes have, or that the senders can give them.
-    fn new(logs: &[Vec<u64>], senders: &'a [Sender]) -> LogSearch<'a> {
+    fn new(logs: &[Vec<u64>], senders: &'a [PossibleLeader]) -> LogSearch<'a> {
         let extended_logs: Vec<Vec<u64>> = senders.iter().map(|sender| extended_log(sender, logs)).collect();
 
         let mut possible_logs: Vec<&[u64]> = logs.iter().chain(&extended_logs).map(Vec::as_slice).collect();
         for sender in senders {
             let SenderRole::FormerLeader(appends) = &sender.role else { continue };
             for append in appends {
-                possible_logs.push(&append.log);
+                possible_logs.push(&append.sender_log_terms);
                 possible_logs.push(append.required_prefix());
             }
         }
@@ -192,24 +192,24 @@ impl<'a> LogSearch<'a> {
             extended_logs: extended_logs.iter().map(|log| tree.position_of(log)).collect(),
             visited: Vec::new(),
             seen: BTreeSet::new(),
-            winners: Winners::new(&tree),
+            winners: PossibleWinners::new(&tree),
             tree,
         }
     }
 
     /// Whether some winner has this entry.
-    pub fn has_winner_with(&self, entry: LogEnd) -> bool {
-        self.winners.any_has(self.tree.find(entry), &self.tree)
+    pub fn can_elect_leader_with(&self, entry: LogEnd) -> bool {
+        self.winners.any_has_entry(self.tree.find(entry), &self.tree)
     }
 
     /// The winner with the fewest moves that lacks this entry.
-    pub fn winner_without(&self, entry: LogEnd) -> Option<&Winner> {
-        self.winners.first_without(self.tree.find(entry), &self.tree)
+    pub fn electable_leader_without(&self, entry: LogEnd) -> Option<&PossibleWinner> {
+        self.winners.first_without_entry(self.tree.find(entry), &self.tree)
     }
 
     /// The end of each log with which a node can win, and of each prefix of one, in ascending order.
-    pub fn winning_logs(&self) -> impl Iterator<Item = LogEnd> {
-        self.winners.prefixes().map(|position| self.tree.end_of(position))
+    pub fn electable_log_ends(&self) -> impl Iterator<Item = LogEnd> {
+        self.winners.log_prefixes().map(|position| self.tree.end_of(position))
     }
 
     /// Visits all successors of the state with this index.
@@ -231,18 +231,23 @@ impl<'a> LogSearch<'a> {
         let weakest_electable = self.weakest_electable_log(&state);
         for node in NodeId::all(self.node_count) {
             let log = state.log_of(node);
-            if log >= weakest_electable && self.winners.is_informative(log, &self.tree) {
+            if log >= weakest_electable && self.winners.would_change_verdicts(log, &self.tree) {
                 let mut voters = self.voters(&state, node);
                 voters.remove(node);
 
-                let winner = Winner { moves: self.moves_up_to(reached_by), node, voters, is_leader: false };
+                let winner = PossibleWinner {
+                    log_changes: self.moves_up_to(reached_by),
+                    node,
+                    voters,
+                    is_current_leader: false,
+                };
                 self.winners.add(winner, log, &self.tree);
             }
         }
     }
 
     /// The moves from the initial state up to and including this edge.
-    fn moves_up_to(&self, mut edge: Option<Edge>) -> Vec<Move> {
+    fn moves_up_to(&self, mut edge: Option<Edge>) -> Vec<LogChange> {
         let mut moves = Vec::new();
         while let Some(Edge { parent, last_move }) = edge {
             moves.push(last_move);
@@ -301,7 +306,9 @@ impl<'a> LogSearch<'a> {
         let logs = &state.logs[..self.node_count.into()];
         let mut weakest_electable = self.weakest_electable_log(state);
         loop {
-            if at_least(logs, weakest_electable).any(|log| self.winners.is_informative(log, &self.tree)) {
+            if at_least(logs, weakest_electable)
+                .any(|log| self.winners.would_change_verdicts(log, &self.tree))
+            {
                 return true;
             }
 
@@ -319,7 +326,7 @@ impl<'a> LogSearch<'a> {
         for leader in at_least(logs, weakest_electable) {
             for follower in at_least(logs, weakest_electable) {
                 // A follower whose log is a prefix of the leader's has nothing to delete.
-                if self.tree.contains(leader, follower) {
+                if self.tree.starts_with(leader, follower) {
                     continue;
                 }
 
@@ -333,7 +340,7 @@ impl<'a> LogSearch<'a> {
     }
 
     /// Whether a sender can begin to act: only earlier terms have acted so far, and a candidate can still win.
-    fn can_make_first_move(&self, state: &State, sender: &Sender) -> bool {
+    fn can_make_first_move(&self, state: &State, sender: &PossibleLeader) -> bool {
         let is_in_order = match state.stage {
             Stage::Start => true,
             Stage::Sender(previous) => self.senders[previous].term < sender.term,
@@ -365,11 +372,11 @@ impl<'a> LogSearch<'a> {
     }
 
     /// The change that a message makes, unless it fails the consistency check or brings nothing new.
-    fn change_by_message(&self, state: &State, append: &Append) -> Option<Change> {
+    fn change_by_message(&self, state: &State, append: &AppendInFlight) -> Option<Change> {
         let receiver_log = state.log_of(append.to);
         let required = self.tree.position_of(append.required_prefix());
-        let sent_log = self.tree.position_of(&append.log);
-        if !self.tree.contains(receiver_log, required) || self.tree.contains(receiver_log, sent_log) {
+        let sent_log = self.tree.position_of(&append.sender_log_terms);
+        if !self.tree.starts_with(receiver_log, required) || self.tree.starts_with(receiver_log, sent_log) {
             return None;
         }
         Some(Change { node: append.to, log: sent_log, message: Some(append.id) })
@@ -388,8 +395,8 @@ impl<'a> LogSearch<'a> {
         })
     }
 
-    /// The result of a change that the node `from` makes in this stage.
-    fn apply(&self, state: &State, stage: Stage, from: NodeId, change: Change) -> Successor {
+    /// The result of a change that the node `leader` makes in this stage.
+    fn apply(&self, state: &State, stage: Stage, leader: NodeId, change: Change) -> Successor {
         let mut logs = state.logs;
         logs[change.node.index()] = change.log;
 
@@ -398,7 +405,13 @@ impl<'a> LogSearch<'a> {
             Stage::Start | Stage::NewTerms => None,
         };
         let index = self.tree.end_of(change.log).index as u64;
-        let last_move = Move { from, term, to: change.node, index, message: change.message };
+        let last_move = LogChange {
+            leader,
+            term,
+            changed_node: change.node,
+            new_last_index: index,
+            message: change.message,
+        };
         Successor { last_move, state: State { stage, logs } }
     }
 }
@@ -409,7 +422,7 @@ fn at_least(logs: &[Position], weakest: Position) -> impl Iterator<Item = Positi
 }
 
 /// A sender's log after it has appended an entry. It is empty for a former leader, which cannot append.
-fn extended_log(sender: &Sender, logs: &[Vec<u64>]) -> Vec<u64> {
+fn extended_log(sender: &PossibleLeader, logs: &[Vec<u64>]) -> Vec<u64> {
     if let SenderRole::FormerLeader(_) = sender.role {
         return Vec::new();
     }

@@ -91,7 +91,7 @@ impl LogTree {
     }
 
     /// Whether a log begins with this prefix.
-    pub fn contains(&self, log: Position, prefix: Position) -> bool {
+    pub fn starts_with(&self, log: Position, prefix: Position) -> bool {
         self.common_prefix(log, prefix) == prefix
     }
 

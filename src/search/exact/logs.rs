@@ -6,9 +6,9 @@
 //! The verdict of an entry depends on the nodes that can ever win an election. It is safe if all of them have it, doomed
 //! if none has it, and at risk otherwise.
 
-use super::log_search::{LogSearch, MAX_STATES, Sender};
+use super::log_search::{LogSearch, MAX_STATES, PossibleLeader};
 use super::log_tree::LogEnd;
-use super::winners::{Move, Winner};
+use super::winners::{LogChange, PossibleWinner};
 use crate::model::{MAX_NODES, NodeId, NodeSet, UiText, majority_size};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -31,9 +31,9 @@ pub struct EntryVerdict {
     /// The term.
     pub term: u64,
     /// What can become of it.
-    pub verdict: EntryStatus,
+    pub status: EntryStatus,
     /// The node that needs the fewest moves to win an election without the entry. It is `None` if the entry is safe.
-    pub(super) threat: Option<Winner>,
+    pub(super) threat: Option<PossibleWinner>,
 }
 
 impl EntryVerdict {
@@ -43,18 +43,18 @@ impl EntryVerdict {
     }
 
     /// Whether a log must change before a node without this entry can win.
-    pub fn is_indirect(&self) -> bool {
-        !self.moves().is_empty()
+    pub fn needs_log_changes_to_lose(&self) -> bool {
+        !self.log_changes_to_lose().is_empty()
     }
 
     /// The changes to logs after which that node can win.
-    pub(crate) fn moves(&self) -> &[Move] {
-        self.threat.as_ref().map_or(&[], |winner| &winner.moves)
+    pub(crate) fn log_changes_to_lose(&self) -> &[LogChange] {
+        self.threat.as_ref().map_or(&[], |winner| &winner.log_changes)
     }
 
     /// Whether that node is already the leader of the newest term.
-    pub(crate) fn is_lacked_by_leader(&self) -> bool {
-        self.threat.as_ref().is_some_and(|winner| winner.is_leader)
+    pub(crate) fn is_missing_on_leader(&self) -> bool {
+        self.threat.as_ref().is_some_and(|winner| winner.is_current_leader)
     }
 }
 
@@ -81,7 +81,7 @@ pub fn electable(logs: &[Vec<u64>]) -> NodeSet {
 /// The verdict of every entry, by index and term, if no node is leader or candidate and no message is in flight.
 ///
 /// Returns `None` if the logs have a [`contradiction`], or in the rare case that there are too many states to search.
-pub fn verdicts(logs: &[Vec<u64>]) -> Option<Vec<EntryVerdict>> {
+pub fn entry_verdicts(logs: &[Vec<u64>]) -> Option<Vec<EntryVerdict>> {
     let is_cluster = (1..=usize::from(MAX_NODES)).contains(&logs.len());
     if !is_cluster || contradiction(logs).is_some() {
         return None;
@@ -89,8 +89,8 @@ pub fn verdicts(logs: &[Vec<u64>]) -> Option<Vec<EntryVerdict>> {
     verdicts_with(logs, &[])
 }
 
-/// Like [`verdicts`], but these senders can still act in terms that have already begun.
-pub(super) fn verdicts_with(logs: &[Vec<u64>], senders: &[Sender]) -> Option<Vec<EntryVerdict>> {
+/// Like [`entry_verdicts`], but these senders can still act in terms that have already begun.
+pub(super) fn verdicts_with(logs: &[Vec<u64>], senders: &[PossibleLeader]) -> Option<Vec<EntryVerdict>> {
     LogSearch::run(logs, senders, MAX_STATES).map(|search| verdicts_of(&search, logs))
 }
 
@@ -107,15 +107,15 @@ pub(super) fn verdicts_of(search: &LogSearch<'_>, logs: &[Vec<u64>]) -> Vec<Entr
 }
 
 fn judge(search: &LogSearch<'_>, entry: LogEnd) -> EntryVerdict {
-    let threat = search.winner_without(entry).cloned();
-    let verdict = if threat.is_none() {
+    let threat = search.electable_leader_without(entry).cloned();
+    let status = if threat.is_none() {
         EntryStatus::Safe
-    } else if search.has_winner_with(entry) {
+    } else if search.can_elect_leader_with(entry) {
         EntryStatus::AtRisk
     } else {
         EntryStatus::Doomed
     };
-    EntryVerdict { index: entry.index as u64, term: entry.term, verdict, threat }
+    EntryVerdict { index: entry.index as u64, term: entry.term, status, threat }
 }
 
 /// Why no run of Raft produces some logs.
@@ -129,7 +129,7 @@ pub enum LogContradiction {
         index: u64,
     },
     /// The entries of a term begin at different indexes, although one leader created them all.
-    TermBeginsTwice {
+    TermStartsAtTwoIndexes {
         /// The term.
         term: u64,
         /// Two nodes, each with the index of its first entry of that term.
@@ -144,14 +144,14 @@ pub enum LogContradiction {
         /// The term of the entry.
         term: u64,
         /// An index at which the logs differ.
-        differs: u64,
+        differing_index: u64,
     },
     /// The leader that created the entries of a term cannot have had the votes of a majority (§5.4.1).
-    NoMajority {
+    LeaderWithoutMajority {
         /// The term.
         term: u64,
         /// How many nodes must have had a more up-to-date log at the time.
-        ahead: usize,
+        more_up_to_date_nodes: usize,
     },
 }
 
@@ -162,16 +162,16 @@ impl LogContradiction {
             LogContradiction::TermFalls { node, index } => {
                 UiText::plain("given.term-falls").with("node", node).with("index", index)
             }
-            LogContradiction::TermBeginsTwice { term, starts: [(one, first), (other, second)] } => {
+            LogContradiction::TermStartsAtTwoIndexes { term, starts: [(one, first), (other, second)] } => {
                 let text = UiText::plain("given.term-begins-twice").with("term", term);
                 text.with("one", one).with("first", first).with("other", other).with("second", second)
             }
-            LogContradiction::LogMatching { nodes: [one, other], index, term, differs } => {
+            LogContradiction::LogMatching { nodes: [one, other], index, term, differing_index } => {
                 let text = UiText::plain("given.log-matching").with("one", one).with("other", other);
-                text.with("index", index).with("term", term).with("differs", differs)
+                text.with("index", index).with("term", term).with("differs", differing_index)
             }
-            LogContradiction::NoMajority { term, ahead } => {
-                UiText::plain("given.no-majority").with("term", term).with("count", ahead)
+            LogContradiction::LeaderWithoutMajority { term, more_up_to_date_nodes } => {
+                UiText::plain("given.no-majority").with("term", term).with("count", more_up_to_date_nodes)
             }
         }
     }
@@ -187,10 +187,10 @@ pub fn contradiction(logs: &[Vec<u64>]) -> Option<LogContradiction> {
 
     // The leader of each term must have been elected with the log that precedes the term's first entry.
     for (term, start) in starts {
-        let ahead = nodes_ahead_of_leader(logs, term, start.log_before);
-        let possible_votes = logs.len() - ahead;
+        let more_up_to_date_nodes = nodes_ahead_of_leader(logs, term, start.log_before);
+        let possible_votes = logs.len() - more_up_to_date_nodes;
         if possible_votes < majority_size(logs.len()) {
-            return Some(LogContradiction::NoMajority { term, ahead });
+            return Some(LogContradiction::LeaderWithoutMajority { term, more_up_to_date_nodes });
         }
     }
     None
@@ -237,12 +237,12 @@ fn check_same_start(term: u64, first: TermStart<'_>, second: TermStart<'_>) -> R
     let index = second.index();
     if first.index() != index {
         let starts = [(first.node, first.index()), (second.node, index)];
-        return Err(LogContradiction::TermBeginsTwice { term, starts });
+        return Err(LogContradiction::TermStartsAtTwoIndexes { term, starts });
     }
 
     if LogEnd::of(first.log_before) != LogEnd::of(second.log_before) {
         let nodes = [first.node, second.node];
-        return Err(LogContradiction::LogMatching { nodes, index, term, differs: index - 1 });
+        return Err(LogContradiction::LogMatching { nodes, index, term, differing_index: index - 1 });
     }
     Ok(())
 }

@@ -25,7 +25,7 @@ use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
 pub(super) struct Proposal {
     pub ballot: Ballot,
     /// An index into the caller's list of values.
-    pub value: usize,
+    pub value_index: usize,
 }
 
 /// The final state of one acceptor.
@@ -217,8 +217,8 @@ impl Search<'_> {
 
         // An unused ballot below the next final one can carry a hidden proposal.
         if prefix.next_ballot < next_final.ballot {
-            for value in distinct_values(remaining) {
-                let hidden = Proposal { ballot: prefix.next_ballot, value };
+            for value_index in distinct_values(remaining) {
+                let hidden = Proposal { ballot: prefix.next_ballot, value_index };
                 self.add_ways_to_propose(prefix, hidden, &mut ballots);
             }
         }
@@ -249,7 +249,7 @@ impl Search<'_> {
         let promisers = self.possible_promisers(proposal.ballot);
 
         // The promiser that holds the value with the highest ballot reports it.
-        let holders = promisers.iter().filter(|node| has_value(held[node.index()], proposal.value));
+        let holders = promisers.iter().filter(|node| has_value(held[node.index()], proposal.value_index));
         let reporter = holders.max_by_key(|node| held[node.index()]);
         let highest_report = reporter.and_then(|node| held[node.index()]);
 
@@ -296,7 +296,7 @@ impl Search<'_> {
     /// a value that no majority allows now is never allowed again.
     fn allows_remaining_values(&self, prefix: &Prefix) -> bool {
         self.finals[prefix.finals_made..].iter().all(|remaining| {
-            let earliest = Proposal { ballot: prefix.next_ballot, value: remaining.value };
+            let earliest = Proposal { ballot: prefix.next_ballot, value_index: remaining.value_index };
             self.majority_allowing(earliest, &prefix.held).is_some()
         })
     }
@@ -341,16 +341,16 @@ impl Report {
     fn new(accepted: Option<Proposal>, adoptable: &[Option<Proposal>]) -> Report {
         let Some(proposal) = accepted else { return Report::default() };
         let Ok(index) = adoptable.binary_search(&accepted) else { return Report::default() };
-        Report { rank: index as u8 + 1, value: proposal.value as u8 }
+        Report { rank: index as u8 + 1, value: proposal.value_index as u8 }
     }
 }
 
 fn has_value(accepted: Option<Proposal>, value: usize) -> bool {
-    accepted.is_some_and(|proposal| proposal.value == value)
+    accepted.is_some_and(|proposal| proposal.value_index == value)
 }
 
 fn distinct_values(proposals: &[Proposal]) -> BTreeSet<usize> {
-    proposals.iter().map(|proposal| proposal.value).collect()
+    proposals.iter().map(|proposal| proposal.value_index).collect()
 }
 
 /// The ballots of the prefix with this index, from the first to the last.

@@ -4,12 +4,12 @@
 //! already begun still might; [`paxos_run`] finds that out.
 //!
 //! An [`Instance`] is one agreement on one value. Each of its values is chosen, still possible or impossible, and the
-//! [`Grounds`] say why. The verdict follows from the grounds.
+//! [`VerdictReason`] says why. The verdict follows from that reason.
 
-use super::acceptors::{self, Accepted, ValueStatus};
-use super::paxos_run::{self, Goal, Wanted};
+use super::acceptors::{self, LastAccepted, ValueStatus};
+use super::paxos_run::{self, Goal, WantedValue};
 use super::paxos_state::{Chosen, Instance, command_or_no_op, instances};
-use super::{Grounds, NoExactOutlook, ValueVerdict};
+use super::{NoExactOutlook, ValueVerdict, VerdictReason};
 use crate::model::{Command, Event, Facts, UiText};
 use crate::sim::Simulation;
 
@@ -23,21 +23,21 @@ pub(super) fn verdicts(sim: &dyn Simulation, facts: &Facts) -> Result<Vec<ValueV
     let mut verdicts = Vec::new();
     for instance in &instances {
         for value in &instance.values {
-            verdicts.push(instance.verdict(Wanted::Value(value), sim));
+            verdicts.push(instance.verdict(WantedValue::Value(value), sim));
         }
-        verdicts.push(instance.verdict(Wanted::NewCommand, sim));
+        verdicts.push(instance.verdict(WantedValue::NewCommand, sim));
     }
     Ok(verdicts)
 }
 
 /// A run in which a possible value is chosen.
 pub(super) fn run_choosing(sim: &dyn Simulation, judged: &ValueVerdict) -> Option<Vec<Event>> {
-    if judged.verdict != ValueStatus::Possible {
+    if judged.status != ValueStatus::Possible {
         return None;
     }
 
     let instance = instances(&sim.facts()).into_iter().find(|instance| instance.slot == judged.slot)?;
-    let wanted = judged.value.as_ref().map_or(Wanted::NewCommand, Wanted::Value);
+    let wanted = judged.value.as_ref().map_or(WantedValue::NewCommand, WantedValue::Value);
     instance.run_choosing(wanted, sim)
 }
 
@@ -48,49 +48,53 @@ pub(super) fn contradiction(facts: &Facts) -> Option<UiText> {
 
 impl Instance {
     /// Whether a value is chosen in this instance, or can still be.
-    pub fn verdict(&self, wanted: Wanted<'_>, sim: &dyn Simulation) -> ValueVerdict {
-        let grounds = match &self.chosen {
+    pub fn verdict(&self, wanted: WantedValue<'_>, sim: &dyn Simulation) -> ValueVerdict {
+        let reason = match &self.chosen {
             Some(chosen) => grounds_after_choice(wanted, chosen),
             None => self.grounds_before_choice(wanted, sim),
         };
-        let verdict = match grounds {
-            Grounds::Accepted(..) | Grounds::Marked => ValueStatus::Chosen,
-            Grounds::Adopted(..) | Grounds::Open(_) | Grounds::InProgress => ValueStatus::Possible,
-            Grounds::OtherChosen(_) | Grounds::Outvoted => ValueStatus::Impossible,
+        let status = match reason {
+            VerdictReason::Accepted(..) | VerdictReason::MarkedChosenAtStart => ValueStatus::Chosen,
+            VerdictReason::HighestInMajority(..)
+            | VerdictReason::EmptyMajority(_)
+            | VerdictReason::BallotInProgress => ValueStatus::Possible,
+            VerdictReason::OtherChosen(_) | VerdictReason::EveryMajorityForcesOther => {
+                ValueStatus::Impossible
+            }
         };
-        ValueVerdict { slot: self.slot, value: wanted.value().cloned(), verdict, grounds }
+        ValueVerdict { slot: self.slot, value: wanted.value().cloned(), status, reason }
     }
 
     /// Tries the three ways in which a value can still be chosen.
-    fn grounds_before_choice(&self, wanted: Wanted<'_>, sim: &dyn Simulation) -> Grounds {
+    fn grounds_before_choice(&self, wanted: WantedValue<'_>, sim: &dyn Simulation) -> VerdictReason {
         // 1. A new proposer hears from a majority whose highest proposal has the value, and must adopt it.
         if let Some(value) = wanted.value()
-            && let Some(highest) = acceptors::adoptable(&self.acceptors, value)
+            && let Some(highest) = acceptors::ballot_forcing_adoption(&self.acceptors, value)
         {
             let majority = self.acceptors_where(|accepted| acceptors::is_at_most(accepted, highest));
-            return Grounds::Adopted(highest, majority);
+            return VerdictReason::HighestInMajority(highest, majority);
         }
 
         // 2. A new proposer hears from a majority that reports nothing, and is free to propose the value.
         let empty =
-            if wanted.is_no_op() { self.acceptors_where(Option::is_none) } else { self.unused_acceptors };
+            if wanted.is_no_op() { self.acceptors_where(Option::is_none) } else { self.empty_acceptors };
         if empty.len() >= sim.config().quorum() {
-            return Grounds::Open(empty);
+            return VerdictReason::EmptyMajority(empty);
         }
 
         // 3. A ballot that has already begun gets the value accepted.
         if self.run_choosing(wanted, sim).is_some() {
-            return Grounds::InProgress;
+            return VerdictReason::BallotInProgress;
         }
         // A leader that may propose any command here would propose a no-op instead if it learned of a later slot.
-        if wanted.is_no_op() && self.run_choosing(Wanted::NewCommand, sim).is_some() {
-            return Grounds::InProgress;
+        if wanted.is_no_op() && self.run_choosing(WantedValue::NewCommand, sim).is_some() {
+            return VerdictReason::BallotInProgress;
         }
 
-        Grounds::Outvoted
+        VerdictReason::EveryMajorityForcesOther
     }
 
-    fn run_choosing(&self, wanted: Wanted<'_>, sim: &dyn Simulation) -> Option<Vec<Event>> {
+    fn run_choosing(&self, wanted: WantedValue<'_>, sim: &dyn Simulation) -> Option<Vec<Event>> {
         paxos_run::choose(sim, &Goal { slot: self.slot, wanted, known_values: &self.values })
     }
 
@@ -117,7 +121,7 @@ impl Instance {
     }
 
     /// The acceptors' proposals, with their values as they are displayed.
-    fn accepted_commands(&self) -> Vec<Accepted<Command>> {
+    fn accepted_commands(&self) -> Vec<LastAccepted<Command>> {
         let mut proposals = Vec::new();
         for accepted in &self.acceptors {
             proposals.push(accepted.as_ref().map(|(ballot, value)| (*ballot, command_or_no_op(value))));
@@ -132,13 +136,13 @@ impl Instance {
     }
 }
 
-/// The grounds for a verdict in an instance that has a chosen value.
-fn grounds_after_choice(wanted: Wanted<'_>, chosen: &Chosen) -> Grounds {
+/// The reason for a verdict in an instance that has a chosen value.
+fn grounds_after_choice(wanted: WantedValue<'_>, chosen: &Chosen) -> VerdictReason {
     if wanted.value() != Some(&chosen.value) {
-        Grounds::OtherChosen(chosen.value.clone())
+        VerdictReason::OtherChosen(chosen.value.clone())
     } else if chosen.acceptors.is_empty() {
-        Grounds::Marked
+        VerdictReason::MarkedChosenAtStart
     } else {
-        Grounds::Accepted(chosen.ballot, chosen.acceptors)
+        VerdictReason::Accepted(chosen.ballot, chosen.acceptors)
     }
 }

@@ -7,10 +7,11 @@
 //!    proposals. Otherwise leave its messages in flight.
 //! 2. If the value is not chosen by then, start one new ballot and do the same.
 //!
-//! A [`Driver`] applies the events to a copy of the real cluster. Its methods return `None` if a step is impossible.
-//! A method whose name begins with `with_` works on a copy, so that a failed attempt leaves no events behind.
+//! A [`RunBuilder`] applies the events to a copy of the real cluster. Its methods return `None` if a step is
+//! impossible. A method whose name begins with `with_` works on a copy, so that a failed attempt leaves no events
+//! behind.
 
-use super::driver::Driver;
+use super::driver::RunBuilder;
 use super::{Value, ballot_in, value_of};
 use crate::model::{
     Activity, AdminCommand, AnyEnvelope, Ballot, Command, Config, Datum, Event, MessageKind, NodeId, NodeSet,
@@ -25,18 +26,18 @@ use std::sync::Arc;
 
 /// The value that a run should choose.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Wanted<'a> {
+pub(super) enum WantedValue<'a> {
     /// This command or no-op.
     Value(&'a Value),
     /// Any command that has not been requested or proposed yet.
     NewCommand,
 }
 
-impl<'a> Wanted<'a> {
+impl<'a> WantedValue<'a> {
     pub fn value(self) -> Option<&'a Value> {
         match self {
-            Wanted::Value(value) => Some(value),
-            Wanted::NewCommand => None,
+            WantedValue::Value(value) => Some(value),
+            WantedValue::NewCommand => None,
         }
     }
 
@@ -50,7 +51,7 @@ impl<'a> Wanted<'a> {
 pub(super) struct Goal<'a> {
     /// The slot, in Multi-Paxos.
     pub slot: Option<u64>,
-    pub wanted: Wanted<'a>,
+    pub wanted: WantedValue<'a>,
     /// The values that do not count as a new command.
     pub known_values: &'a [Value],
 }
@@ -58,8 +59,8 @@ pub(super) struct Goal<'a> {
 impl Goal<'_> {
     fn wants(&self, value: &Value) -> bool {
         match self.wanted {
-            Wanted::Value(wanted) => wanted == value,
-            Wanted::NewCommand => value.is_some() && !self.known_values.contains(value),
+            WantedValue::Value(wanted) => wanted == value,
+            WantedValue::NewCommand => value.is_some() && !self.known_values.contains(value),
         }
     }
 
@@ -72,7 +73,7 @@ impl Goal<'_> {
 
     /// The command that clients request: the wanted one if there is one, and otherwise a new one.
     fn command(&self) -> Command {
-        if let Wanted::Value(Some(command)) = self.wanted {
+        if let WantedValue::Value(Some(command)) = self.wanted {
             return command.clone();
         }
 
@@ -101,7 +102,7 @@ impl Goal<'_> {
 
 /// The events of a run that reaches the goal.
 pub(super) fn choose(from: &dyn Simulation, goal: &Goal<'_>) -> Option<Vec<Event>> {
-    let mut driver = Driver::new(from)?;
+    let mut driver = RunBuilder::new(from)?;
 
     // A ballot has begun if its proposals are in flight, or if its proposer is still using it.
     let mut begun_ballots = ballots_of_proposals_in_flight(from);
@@ -133,7 +134,7 @@ fn majorities(config: Config) -> impl Iterator<Item = NodeSet> {
     masks.map(move |mask| config.node_ids().filter(|node| mask & (1 << node.index()) != 0).collect())
 }
 
-impl Driver {
+impl RunBuilder {
     /// The ballot of a node that is in phase 1 or 2.
     pub(super) fn active_ballot(&self, node: NodeId) -> Option<Ballot> {
         let state = self.sim.node(node);
@@ -181,7 +182,7 @@ impl Driver {
     }
 
     /// Starts a ballot that is higher than all promises, and continues it so that acceptors accept the wanted value.
-    fn with_new_ballot(&self, goal: &Goal<'_>) -> Option<Driver> {
+    fn with_new_ballot(&self, goal: &Goal<'_>) -> Option<RunBuilder> {
         let proposer = self.node_with_highest_promise()?;
         let mut driver = self.fork();
 
@@ -224,17 +225,18 @@ impl Driver {
     }
 
     /// A leader proposes a no-op only to fill a hole. So one ballot fills the next slot, and another then fills the hole.
-    fn with_no_op(&self, goal: &Goal<'_>) -> Option<Driver> {
+    fn with_no_op(&self, goal: &Goal<'_>) -> Option<RunBuilder> {
         if !goal.wanted.is_no_op() {
             return None;
         }
 
-        let next_slot = Goal { slot: Some(goal.slot? + 1), wanted: Wanted::NewCommand, known_values: &[] };
+        let next_slot =
+            Goal { slot: Some(goal.slot? + 1), wanted: WantedValue::NewCommand, known_values: &[] };
         self.with_new_ballot(&next_slot)?.with_new_ballot(goal)
     }
 
     /// Continues a ballot so that acceptors accept the wanted value. Returns `None` if none can.
-    fn with_ballot(&self, ballot: Ballot, goal: &Goal<'_>) -> Option<Driver> {
+    fn with_ballot(&self, ballot: Ballot, goal: &Goal<'_>) -> Option<RunBuilder> {
         if !self.is_in_phase_1(ballot) {
             return self.fork().phase_2(ballot, goal);
         }
@@ -247,7 +249,7 @@ impl Driver {
     }
 
     /// Lets the proposer hear from these acceptors. Returns `None` if that does not give it a majority.
-    fn phase_1(mut self, ballot: Ballot, acceptors: NodeSet) -> Option<Driver> {
+    fn phase_1(mut self, ballot: Ballot, acceptors: NodeSet) -> Option<RunBuilder> {
         let proposer = ballot.proposer;
         for acceptor in acceptors.iter() {
             // A Prepare that would be rejected stays in flight.
@@ -267,7 +269,7 @@ impl Driver {
     }
 
     /// Lets acceptors accept the wanted value in this ballot. Returns `None` if none does.
-    fn phase_2(mut self, ballot: Ballot, goal: &Goal<'_>) -> Option<Driver> {
+    fn phase_2(mut self, ballot: Ballot, goal: &Goal<'_>) -> Option<RunBuilder> {
         let mut acceptances = self.deliver_proposals(ballot, goal);
 
         // A Multi-Paxos leader can send more proposals than those in flight.

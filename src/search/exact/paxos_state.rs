@@ -6,7 +6,7 @@
 //! the run's safety history, whose [`PaxosRecord`] holds every value that was proposed ([`PaxosRecord::proposed`]) and
 //! every acceptance.
 
-use super::acceptors::Accepted;
+use super::acceptors::LastAccepted;
 use super::{Value, runs_protocol, value_of};
 use crate::model::{Ballot, Command, Datum, Facts, NodeId, NodeSet, majority_size};
 use crate::protocol::multi_paxos::{self, MultiPaxos};
@@ -20,10 +20,10 @@ pub(super) struct Instance {
     /// The slot, in Multi-Paxos.
     pub slot: Option<u64>,
     /// The last proposal that each acceptor has accepted.
-    pub acceptors: Vec<Accepted<Value>>,
+    pub acceptors: Vec<LastAccepted<Value>>,
     /// The acceptors that have accepted nothing in this slot or a later one. A new leader needs a majority of them to
     /// propose a command here, because it fills a hole with a no-op.
-    pub unused_acceptors: NodeSet,
+    pub empty_acceptors: NodeSet,
     pub chosen: Option<Chosen>,
     /// The values that were requested or proposed, without duplicates.
     pub values: Vec<Value>,
@@ -40,7 +40,7 @@ pub(super) struct Chosen {
 
 impl Instance {
     /// The acceptors whose last proposal meets a condition.
-    pub fn acceptors_where(&self, condition: impl Fn(&Accepted<Value>) -> bool) -> NodeSet {
+    pub fn acceptors_where(&self, condition: impl Fn(&LastAccepted<Value>) -> bool) -> NodeSet {
         let nodes = NodeId::all(self.acceptors.len() as u8).zip(&self.acceptors);
         nodes.filter(|(_, accepted)| condition(accepted)).map(|(node, _)| node).collect()
     }
@@ -50,7 +50,7 @@ impl Instance {
     /// A chosen value was accepted by a majority, and every higher ballot carries it too (P2). So the majority with the
     /// highest ballots must all hold it.
     pub fn possibly_chosen(&self) -> Option<&Value> {
-        let mut by_ballot: Vec<&Accepted<Value>> = self.acceptors.iter().collect();
+        let mut by_ballot: Vec<&LastAccepted<Value>> = self.acceptors.iter().collect();
         by_ballot.sort();
         let quorum = majority_size(by_ballot.len());
         let majority = &by_ballot[by_ballot.len() - quorum..];
@@ -86,7 +86,7 @@ impl Instance {
 
             let has_used_slot_or_later = accepted.range(slot..).next().is_some();
             if !has_used_slot_or_later {
-                self.unused_acceptors.insert(node.id);
+                self.empty_acceptors.insert(node.id);
             }
         }
     }
@@ -142,7 +142,7 @@ pub(super) fn single_decree(facts: &Facts) -> Instance {
         let accepted = node.state_as::<Paxos>().accepted();
         instance.acceptors.push(accepted.map(|(ballot, command)| (*ballot, Some(command.clone()))));
     }
-    instance.unused_acceptors = instance.acceptors_where(Option::is_none);
+    instance.empty_acceptors = instance.acceptors_where(Option::is_none);
 
     for command in facts.safety.requested() {
         instance.add_value(Some(command));

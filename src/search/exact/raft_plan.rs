@@ -30,7 +30,7 @@ type Terms<'a> = &'a [u64];
 #[derive(Debug)]
 pub(super) struct NodeGoal {
     pub id: NodeId,
-    pub log: Vec<u64>,
+    pub log_terms: Vec<u64>,
     pub term: Option<u64>,
     /// The vote in `term`.
     pub vote: Option<NodeId>,
@@ -53,10 +53,10 @@ pub(super) struct Campaign {
 #[derive(Debug)]
 pub(super) struct LeaderWork {
     /// The length of its log when it is elected.
-    pub old_length: usize,
+    pub log_length_at_election: usize,
     /// The length of its log after it has appended its own entries.
-    pub new_length: usize,
-    pub copies: Vec<LogCopy>,
+    pub final_log_length: usize,
+    pub log_copies: Vec<LogCopy>,
 }
 
 /// A follower receives the beginning of the leader's log.
@@ -64,22 +64,22 @@ pub(super) struct LeaderWork {
 pub(super) struct LogCopy {
     pub follower: NodeId,
     /// The number of entries that the two logs have in common before.
-    pub common: usize,
+    pub common_prefix_length: usize,
     /// The length of the follower's log afterwards.
-    pub length: usize,
+    pub resulting_length: usize,
 }
 
 impl LeaderWork {
     /// The copies that stop short of the log with which the leader was elected. By default, one AppendEntries would
     /// carry all of that log.
     pub fn partial_copies(&self) -> impl Iterator<Item = &LogCopy> {
-        self.copies.iter().filter(|copy| copy.length < self.old_length)
+        self.log_copies.iter().filter(|copy| copy.resulting_length < self.log_length_at_election)
     }
 }
 
 /// Plans a run for logs that satisfy Log Matching. It avoids partial copies, and then leaders that append nothing.
 pub(super) fn plan(goal: &[NodeGoal]) -> Option<Vec<Campaign>> {
-    let terms = goal.iter().flat_map(|node| [node.log.last().copied(), node.term]);
+    let terms = goal.iter().flat_map(|node| [node.log_terms.last().copied(), node.term]);
     let highest_term = terms.flatten().max().unwrap_or(0);
     if highest_term > MAX_TERM || count_entries(goal) > MAX_ENTRIES {
         return None;
@@ -102,8 +102,9 @@ pub(super) fn plan(goal: &[NodeGoal]) -> Option<Vec<Campaign>> {
 fn count_entries(goal: &[NodeGoal]) -> usize {
     let mut count = 0;
     for (index, node) in goal.iter().enumerate() {
-        let counted = goal[..index].iter().map(|other| common_length(&node.log, &other.log)).max();
-        count += node.log.len() - counted.unwrap_or(0);
+        let counted =
+            goal[..index].iter().map(|other| common_length(&node.log_terms, &other.log_terms)).max();
+        count += node.log_terms.len() - counted.unwrap_or(0);
     }
     count
 }
@@ -149,19 +150,23 @@ impl<'a> LeaderTerm<'a> {
 
     /// Applies the term to the logs, and says what has changed.
     fn apply(&self, logs: &mut [Terms<'a>]) -> LeaderWork {
-        let mut copies = Vec::new();
+        let mut log_copies = Vec::new();
         for (&follower, &copied) in &self.copies {
             let before = std::mem::replace(&mut logs[follower.index()], copied);
             if before != copied {
-                copies.push(LogCopy {
+                log_copies.push(LogCopy {
                     follower,
-                    common: common_length(before, copied),
-                    length: copied.len(),
+                    common_prefix_length: common_length(before, copied),
+                    resulting_length: copied.len(),
                 });
             }
         }
         logs[self.leader.index()] = self.log;
-        LeaderWork { old_length: self.old_log().len(), new_length: self.log.len(), copies }
+        LeaderWork {
+            log_length_at_election: self.old_log().len(),
+            final_log_length: self.log.len(),
+            log_copies,
+        }
     }
 }
 
@@ -264,7 +269,7 @@ struct Search<'a> {
 impl<'a> Search<'a> {
     /// Finds a plan, and then others with fewer spare terms.
     fn run(mut self) -> Option<Vec<Campaign>> {
-        let logs: Vec<Terms<'a>> = self.goal.iter().map(|node| &node.log[..]).collect();
+        let logs: Vec<Terms<'a>> = self.goal.iter().map(|node| &node.log_terms[..]).collect();
 
         // Each spare term empties a log, so there are fewer of them than nodes.
         let mut best = None;

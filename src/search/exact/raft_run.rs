@@ -1,13 +1,13 @@
 //! Builds a run in which a Raft entry is lost.
 //!
 //! The [search over logs](super::log_search) has found a node that can win an election without the entry, and the
-//! [`Move`]s that must come first. A move only says whose log changes, and how. Here each becomes the timeouts, requests
-//! and deliveries with which real nodes make that change. Then the node is elected, and overwrites every copy.
+//! [`LogChange`]s that must come first. A move only says whose log changes, and how. Here each becomes the timeouts,
+//! requests and deliveries with which real nodes make that change. Then the node is elected, and overwrites every copy.
 
-use super::driver::Driver;
+use super::driver::RunBuilder;
 use super::logs::EntryVerdict;
 use super::raft::has_entry;
-use super::winners::{Move, MoveKind};
+use super::winners::{LogChange, MoveKind};
 use crate::model::{AnyEnvelope, Datum, Event, MessageKind, NodeId};
 use crate::protocol::raft::message::{APPEND, PREVOTE, SNAPSHOT, VOTE, VOTE_REPLY};
 use crate::protocol::raft::{self, ELECTION, HEARTBEAT, Raft, Role};
@@ -25,9 +25,9 @@ const SPARE_STEPS: u64 = 8;
 /// A run after which no log has the entry.
 pub(super) fn lose(from: &dyn Simulation, entry: &EntryVerdict) -> Option<Vec<Event>> {
     let threat = entry.threat.as_ref()?;
-    let mut driver = Driver::new(from)?;
+    let mut driver = RunBuilder::new(from)?;
 
-    for next_move in &threat.moves {
+    for next_move in &threat.log_changes {
         driver.play_move(next_move)?;
     }
     driver.elect(threat.node)?;
@@ -38,7 +38,7 @@ pub(super) fn lose(from: &dyn Simulation, entry: &EntryVerdict) -> Option<Vec<Ev
     Some(driver.events)
 }
 
-impl Driver {
+impl RunBuilder {
     /// A copy of a node's state.
     fn raft(&self, node: NodeId) -> Raft {
         self.sim.node(node).state_as::<Raft>().clone()
@@ -49,8 +49,8 @@ impl Driver {
     }
 
     /// Plays the events that make one change to a log.
-    fn play_move(&mut self, next_move: &Move) -> Option<()> {
-        let Move { from: leader, to: follower, index, .. } = *next_move;
+    fn play_move(&mut self, next_move: &LogChange) -> Option<()> {
+        let LogChange { leader, changed_node: follower, new_last_index, .. } = *next_move;
         match next_move.kind() {
             MoveKind::Deliver(message) => self.apply(Event::Deliver(message)),
             MoveKind::Append { term } => {
@@ -59,11 +59,11 @@ impl Driver {
             }
             MoveKind::Replicate { term } => {
                 self.finish_election(leader, term)?;
-                self.replicate_up_to(index, leader, follower)
+                self.replicate_up_to(new_last_index, leader, follower)
             }
             MoveKind::ReplicateInNewTerm => {
                 self.elect(leader)?;
-                self.replicate_up_to(index, leader, follower)
+                self.replicate_up_to(new_last_index, leader, follower)
             }
         }
     }

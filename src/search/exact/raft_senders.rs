@@ -1,13 +1,13 @@
 //! Finds the nodes of a Raft cluster that can change logs without a new election, for the
 //! [search over logs](super::log_search).
 //!
-//! These [`Sender`]s are the leaders, the candidates that can still win their terms, and the former leaders whose
-//! entries are in flight. Each of them multiplies the states of the search, so those that can do no more than the leader
-//! of a new term are left out.
+//! These [`PossibleLeader`]s are the leaders, the candidates that can still win their terms, and the former leaders
+//! whose entries are in flight. Each of them multiplies the states of the search, so those that can do no more than the
+//! leader of a new term are left out.
 //!
 //! A log is given as the terms of its entries, and `logs` has one for each node.
 
-use super::log_search::{Append, Sender, SenderRole};
+use super::log_search::{AppendInFlight, PossibleLeader, SenderRole};
 use super::log_tree::LogEnd;
 use super::logs;
 use super::raft_state::{rafts, terms_in};
@@ -24,7 +24,7 @@ struct Leadership {
 }
 
 /// The nodes that can act in a term that has begun, sorted by term.
-pub(super) fn senders(facts: &Facts, logs: &[Vec<u64>]) -> Vec<Sender> {
+pub(super) fn senders(facts: &Facts, logs: &[Vec<u64>]) -> Vec<PossibleLeader> {
     let mut senders = leaders_and_candidates(facts);
     for (Leadership { term, leader }, appends) in appends_of_former_leaders(facts) {
         senders.push(new_sender(leader, term, SenderRole::FormerLeader(appends), facts));
@@ -40,12 +40,12 @@ pub(super) fn senders(facts: &Facts, logs: &[Vec<u64>]) -> Vec<Sender> {
     senders
 }
 
-fn new_sender(node: NodeId, term: u64, role: SenderRole, facts: &Facts) -> Sender {
+fn new_sender(node: NodeId, term: u64, role: SenderRole, facts: &Facts) -> PossibleLeader {
     let receivers = rafts(facts).filter(|raft| raft.term() <= term).map(|raft| raft.id).collect();
-    Sender { node, term, receivers, role }
+    PossibleLeader { node, term, receivers, role }
 }
 
-fn leaders_and_candidates(facts: &Facts) -> Vec<Sender> {
+fn leaders_and_candidates(facts: &Facts) -> Vec<PossibleLeader> {
     // This is the highest term that a majority has reached. No later term has had a leader, so a candidate in one can
     // do no more than the candidate of a new term.
     let majority_term = nth_highest(rafts(facts).map(Raft::term), facts.config.quorum());
@@ -97,8 +97,8 @@ fn has_vote_for(voter: &Raft, candidate: &Raft) -> bool {
 }
 
 /// The entries in flight. Those of a current leader are left out, because it can send them again.
-fn appends_of_former_leaders(facts: &Facts) -> BTreeMap<Leadership, Vec<Append>> {
-    let mut appends: BTreeMap<Leadership, Vec<Append>> = BTreeMap::new();
+fn appends_of_former_leaders(facts: &Facts) -> BTreeMap<Leadership, Vec<AppendInFlight>> {
+    let mut appends: BTreeMap<Leadership, Vec<AppendInFlight>> = BTreeMap::new();
     for message in facts.messages.iter().map(|flight| &*flight.message) {
         let sender = Leadership { term: message.epoch(), leader: message.from() };
         let still_leads = facts.leaders().any(|node| node.id == sender.leader && node.epoch == sender.term);
@@ -110,7 +110,7 @@ fn appends_of_former_leaders(facts: &Facts) -> BTreeMap<Leadership, Vec<Append>>
 }
 
 /// The entries that a message carries, if any.
-fn append_in(message: &dyn AnyEnvelope, facts: &Facts) -> Option<Append> {
+fn append_in(message: &dyn AnyEnvelope, facts: &Facts) -> Option<AppendInFlight> {
     let id = message.id();
     let to = message.to();
 
@@ -118,11 +118,11 @@ fn append_in(message: &dyn AnyEnvelope, facts: &Facts) -> Option<Append> {
         && let Some(Datum::Entries(entries)) = message.field("entries")
         && !entries.is_empty()
     {
-        return Some(Append {
+        return Some(AppendInFlight {
             id,
             to,
             prev_log_index: entries.prev_index() as usize,
-            log: terms_in(entries.log()),
+            sender_log_terms: terms_in(entries.log()),
         });
     }
 
@@ -131,13 +131,18 @@ fn append_in(message: &dyn AnyEnvelope, facts: &Facts) -> Option<Append> {
         && let Some(Datum::Number(last_index)) = message.field("last_included_index")
     {
         let committed = raft_record(&facts.safety).longest_applied.up_to(last_index);
-        return Some(Append { id, to, prev_log_index: 0, log: terms_in(&committed) });
+        return Some(AppendInFlight { id, to, prev_log_index: 0, sender_log_terms: terms_in(&committed) });
     }
     None
 }
 
 /// Whether the last sender could do the same as the leader of a new term, whatever the `earlier` senders do.
-fn is_redundant(sender: &Sender, earlier: &[Sender], facts: &Facts, logs: &[Vec<u64>]) -> bool {
+fn is_redundant(
+    sender: &PossibleLeader,
+    earlier: &[PossibleLeader],
+    facts: &Facts,
+    logs: &[Vec<u64>],
+) -> bool {
     // It must be sure to win a new election, so only votes that no earlier sender can take away count.
     let unaffected = nodes_out_of_reach(earlier, facts);
     let can_win_again = unaffected.contains(sender.node)
@@ -146,7 +151,9 @@ fn is_redundant(sender: &Sender, earlier: &[Sender], facts: &Facts, logs: &[Vec<
     // It must still have the entries that it has sent.
     let sender_log = &logs[sender.node.index()];
     let can_send_again = match &sender.role {
-        SenderRole::FormerLeader(appends) => appends.iter().all(|append| sender_log.starts_with(&append.log)),
+        SenderRole::FormerLeader(appends) => {
+            appends.iter().all(|append| sender_log.starts_with(&append.sender_log_terms))
+        }
         SenderRole::Leader | SenderRole::Candidate { .. } => true,
     };
 
@@ -157,7 +164,7 @@ fn is_redundant(sender: &Sender, earlier: &[Sender], facts: &Facts, logs: &[Vec<
 }
 
 /// The nodes whose logs none of these sorted senders can change, because they are in a later term.
-fn nodes_out_of_reach(senders: &[Sender], facts: &Facts) -> NodeSet {
+fn nodes_out_of_reach(senders: &[PossibleLeader], facts: &Facts) -> NodeSet {
     let mut nodes = NodeSet::default();
     for raft in rafts(facts) {
         if senders.last().is_none_or(|newest| newest.term < raft.term()) {

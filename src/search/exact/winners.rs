@@ -1,27 +1,27 @@
 //! The results of the [search over logs](super::log_search): nodes that can win an election, and how they get there.
 //!
-//! A verdict only asks whether some winner has an entry, and whether some winner lacks it. So [`Winners`] keeps a winner
-//! only if it is the first to have some entry, or the first to lack one. Such a winner is *informative*.
+//! A verdict only asks whether some winner has an entry, and whether some winner lacks it. So [`PossibleWinners`] keeps
+//! a winner only if it is the first to have some entry, or the first to lack one. Such a winner is *informative*.
 
 use super::log_tree::{EMPTY, LogTree, Position};
 use crate::model::{MessageId, NodeId, NodeSet};
 
-/// One change to a log. [`Move::kind`] says how it is made.
+/// One change to a log. [`LogChange::kind`] says how it is made.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Move {
+pub(crate) struct LogChange {
     /// The leader, or former leader, that makes the change.
-    pub from: NodeId,
+    pub leader: NodeId,
     /// The term in which it does so, or `None` if it wins a new election first.
     pub term: Option<u64>,
     /// The node whose log changes.
-    pub to: NodeId,
+    pub changed_node: NodeId,
     /// The last index of that log afterward.
-    pub index: u64,
+    pub new_last_index: u64,
     /// The message that makes the change, if its sender is no longer leader.
     pub message: Option<MessageId>,
 }
 
-/// How a [`Move`] changes a log.
+/// How a [`LogChange`] changes a log.
 pub(super) enum MoveKind {
     /// A message of a former leader arrives.
     Deliver(MessageId),
@@ -33,13 +33,13 @@ pub(super) enum MoveKind {
     ReplicateInNewTerm,
 }
 
-impl Move {
+impl LogChange {
     pub(super) fn kind(&self) -> MoveKind {
         if let Some(message) = self.message {
             return MoveKind::Deliver(message);
         }
         match self.term {
-            Some(term) if self.from == self.to => MoveKind::Append { term },
+            Some(term) if self.leader == self.changed_node => MoveKind::Append { term },
             Some(term) => MoveKind::Replicate { term },
             None => MoveKind::ReplicateInNewTerm,
         }
@@ -48,25 +48,25 @@ impl Move {
 
 /// A node that can win a new election after some moves.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Winner {
-    pub moves: Vec<Move>,
+pub(super) struct PossibleWinner {
+    pub log_changes: Vec<LogChange>,
     pub node: NodeId,
     /// The other nodes that would vote for it.
     pub voters: NodeSet,
     /// Whether it is the current leader, and so needs no election.
-    pub is_leader: bool,
+    pub is_current_leader: bool,
 }
 
 /// A winner, and the log with which it wins.
 #[derive(Debug)]
 struct WinnerWithLog {
-    winner: Winner,
+    winner: PossibleWinner,
     log: Position,
 }
 
 /// The informative winners so far. All methods must be given the tree that this was created with.
 #[derive(Debug)]
-pub(super) struct Winners {
+pub(super) struct PossibleWinners {
     /// In the order of their discovery, so those with fewer moves come first.
     found: Vec<WinnerWithLog>,
     /// For each position in the tree, whether it is a prefix of some winner's log.
@@ -75,18 +75,22 @@ pub(super) struct Winners {
     shared_prefix: Option<Position>,
 }
 
-impl Winners {
-    pub fn new(tree: &LogTree) -> Winners {
-        Winners { found: Vec::new(), is_winning_prefix: vec![false; tree.size()], shared_prefix: None }
+impl PossibleWinners {
+    pub fn new(tree: &LogTree) -> PossibleWinners {
+        PossibleWinners {
+            found: Vec::new(),
+            is_winning_prefix: vec![false; tree.size()],
+            shared_prefix: None,
+        }
     }
 
     /// Whether a winner with this log would be the first to have some entry, or the first to lack one.
-    pub fn is_informative(&self, log: Position, tree: &LogTree) -> bool {
+    pub fn would_change_verdicts(&self, log: Position, tree: &LogTree) -> bool {
         let has_new_entry = !self.is_winning_prefix[log];
-        has_new_entry || self.shared_prefix.is_none_or(|shared| !tree.contains(log, shared))
+        has_new_entry || self.shared_prefix.is_none_or(|shared| !tree.starts_with(log, shared))
     }
 
-    pub fn add(&mut self, winner: Winner, log: Position, tree: &LogTree) {
+    pub fn add(&mut self, winner: PossibleWinner, log: Position, tree: &LogTree) {
         for prefix in tree.prefixes(log).chain([EMPTY]) {
             self.is_winning_prefix[prefix] = true;
         }
@@ -97,18 +101,18 @@ impl Winners {
     }
 
     /// Whether some winner has the entry at this position.
-    pub fn any_has(&self, entry: Position, tree: &LogTree) -> bool {
-        self.found.iter().any(|found| tree.contains(found.log, entry))
+    pub fn any_has_entry(&self, entry: Position, tree: &LogTree) -> bool {
+        self.found.iter().any(|found| tree.starts_with(found.log, entry))
     }
 
     /// The first winner that lacks the entry at this position.
-    pub fn first_without(&self, entry: Position, tree: &LogTree) -> Option<&Winner> {
-        let found = self.found.iter().find(|found| !tree.contains(found.log, entry))?;
+    pub fn first_without_entry(&self, entry: Position, tree: &LogTree) -> Option<&PossibleWinner> {
+        let found = self.found.iter().find(|found| !tree.starts_with(found.log, entry))?;
         Some(&found.winner)
     }
 
     /// The winners' logs and all their prefixes, in ascending order.
-    pub fn prefixes(&self) -> impl Iterator<Item = Position> {
+    pub fn log_prefixes(&self) -> impl Iterator<Item = Position> {
         (0..self.is_winning_prefix.len()).filter(|position| self.is_winning_prefix[*position])
     }
 }

@@ -11,14 +11,14 @@ pub(crate) enum Failure {
     /// After the last event, the replies that clients have received are not linearizable.
     NotLinearizable(Arc<Clients>),
     /// In the last event, an external server breaks a rule of the protocol. Only `synod try` looks for this.
-    WrongStep,
+    ServerBrokeRule,
     /// No request completes, although a majority is up and connected.
     Stuck {
-        obstacle: StuckReason,
+        reason: StuckReason,
         /// The nodes that stay down.
         down: NodeSet,
         /// The number of events that lead to the outage. The others are the attempt to recover.
-        prefix: usize,
+        events_before_recovery: usize,
     },
 }
 
@@ -28,7 +28,7 @@ impl Failure {
         match self {
             Failure::Violation(harm) => Some(harm.guarantee),
             Failure::NotLinearizable(_) => Some("linearizability"),
-            Failure::WrongStep | Failure::Stuck { .. } => None,
+            Failure::ServerBrokeRule | Failure::Stuck { .. } => None,
         }
     }
 
@@ -68,9 +68,9 @@ pub(crate) enum StuckReason {
     /// This leader does not commit the request, or does not confirm it.
     NoCommit(NodeId),
     /// The request is committed or a value is decided, but these nodes never learn it.
-    LeftBehind(NodeSet),
+    NeverLearn(NodeSet),
     /// This leader stays in a joint configuration.
-    JointForever(NodeId),
+    StaysInJointConfiguration(NodeId),
     /// No proposal is decided.
     NoDecision,
     /// These nodes never learn the outcome of a transaction.

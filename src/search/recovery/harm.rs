@@ -12,7 +12,7 @@ use crate::protocol::raft::Raft;
 use std::collections::BTreeSet;
 
 /// The command of runs with reads or retries. A node that applies it twice ends up with another value.
-pub const INCREMENT: &str = "x+=1";
+pub const INCREMENT_COMMAND: &str = "x+=1";
 
 /// The guarantees that only serve the papers' proofs, because no client can observe them.
 const PROOF_INVARIANTS: [&str; 8] = [
@@ -38,17 +38,17 @@ pub(crate) fn is_proof_invariant(guarantee: &str) -> bool {
 }
 
 /// Whether a guarantee of the simulator is only a *helper* invariant, whose violation does not decide the verdict.
-pub fn is_helper(guarantee: &str) -> bool {
+pub fn is_helper_invariant(guarantee: &str) -> bool {
     is_proof_invariant(guarantee) || JUDGED_BY_OUTCOME.contains(&guarantee)
 }
 
 /// Among the violations of one step, the one that a verdict names.
 pub fn deciding_violation(violations: &[Violation]) -> Option<&Violation> {
-    violations.iter().find(|violation| !is_helper(violation.guarantee))
+    violations.iter().find(|violation| !is_helper_invariant(violation.guarantee))
 }
 
 /// The harm in Paxos: two different decisions, or one that no client requested.
-pub fn of_decision(history: &SafetyHistory) -> Option<Harm> {
+pub fn in_paxos(history: &SafetyHistory) -> Option<Harm> {
     let decided = &paxos_record(history).decided;
     if let Some(text) = describe_disagreement(decided, "what-if.two-decisions") {
         return Some(Harm { guarantee: "agreement", text });
@@ -58,7 +58,7 @@ pub fn of_decision(history: &SafetyHistory) -> Option<Harm> {
 }
 
 /// The harm in Multi-Paxos: in some slot, two different decisions, or a write that no client requested.
-pub fn of_slots(history: &SafetyHistory) -> Option<Harm> {
+pub fn in_multi_paxos(history: &SafetyHistory) -> Option<Harm> {
     records_by_slot(history).find_map(|slot, ballots| {
         if let Some(text) = describe_disagreement(&ballots.decided, "what-if.two-decisions-in-slot") {
             return Some(Harm { guarantee: "agreement", text: text.with("slot", slot) });
@@ -86,16 +86,17 @@ fn unrequested_decision(value: &Command) -> Harm {
 }
 
 /// The harm in Raft with retries: a node has applied more increments than clients have requested.
-pub fn of_retries(node: &NodeFacts, clients: &Clients) -> Option<Harm> {
+pub fn of_duplicated_retry(node: &NodeFacts, clients: &Clients) -> Option<Harm> {
     let Datum::Number(applied) = node.state_as::<Raft>().store.get("x") else { return None };
-    let requested = clients.newest_first().filter(|(_, request)| &*request.command == INCREMENT).count();
+    let requested =
+        clients.newest_first().filter(|(_, request)| &*request.command == INCREMENT_COMMAND).count();
     if applied <= requested as u64 {
         return None;
     }
 
     let text = UiText::plain("what-if.applied-twice")
         .with("node", node.id)
-        .with("command", INCREMENT)
+        .with("command", INCREMENT_COMMAND)
         .with("applied", applied)
         .with("count", requested);
     Some(Harm { guarantee: "at_most_once", text })

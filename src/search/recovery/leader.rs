@@ -9,7 +9,7 @@
 //!
 //! The recovery is complete when all members have applied a request.
 
-use super::{Outcome, Recovery, TIMEOUTS_PER_TURN, settle};
+use super::{Outcome, Recovery, TIMEOUTS_PER_TURN, deliver_until_quiet};
 use crate::model::{NodeFacts, NodeId, NodeSet};
 use crate::search::recovery::failure::StuckReason;
 
@@ -89,7 +89,7 @@ impl Recovery<'_> {
                 self.run.fire(node, timer).await;
             }
         }
-        settle(self.run).await
+        deliver_until_quiet(self.run).await
     }
 
     /// Enough rounds to repair any log: a leader takes one step back for each entry, and one forward.
@@ -114,11 +114,11 @@ impl Recovery<'_> {
         let behind: NodeSet =
             members.filter(|node| !self.is_witness(*node) && !self.has_applied(*node)).collect();
         if !behind.is_empty() {
-            return Some(StuckReason::LeftBehind(behind));
+            return Some(StuckReason::NeverLearn(behind));
         }
 
         if raft.is_some_and(|raft| raft.extensions.members.joint.is_some()) {
-            return Some(StuckReason::JointForever(leader));
+            return Some(StuckReason::StaysInJointConfiguration(leader));
         }
         None
     }

@@ -4,7 +4,7 @@
 //! round is higher than all others. The recovery is complete when every node has applied a request or knows the
 //! decision.
 
-use super::{Outcome, Recovery, TIMEOUTS_PER_TURN, settle};
+use super::{Outcome, Recovery, TIMEOUTS_PER_TURN, deliver_until_quiet};
 use crate::model::{NodeId, NodeSet};
 use crate::protocol::multi_paxos::elections::{self, ELECTION, HEARTBEAT};
 use crate::search::recovery::failure::StuckReason;
@@ -38,7 +38,7 @@ impl Recovery<'_> {
         if behind.is_empty() || behind == self.group {
             Outcome::Stuck(StuckReason::NoDecision)
         } else {
-            Outcome::Stuck(StuckReason::LeftBehind(behind))
+            Outcome::Stuck(StuckReason::NeverLearn(behind))
         }
     }
 
@@ -70,7 +70,7 @@ impl Recovery<'_> {
         for _ in 0..=retries {
             let timer = if self.run.leads(node) { &HEARTBEAT } else { &ELECTION };
             self.run.fire(node, timer).await;
-            settle(self.run).await;
+            deliver_until_quiet(self.run).await;
             if self.run.leads(node) {
                 return self.send_request(node).await;
             }

@@ -8,7 +8,7 @@
 
 use super::failure::{Failure, Harm};
 use super::harm;
-use super::transfers::Transfers;
+use super::transfers::MoneyTransfers;
 use crate::model::{
     Activity, AnyEnvelope, Command, Event, ExternalProgram, Log, MessageId, MessageKind, NodeFacts, NodeId,
     NodeSet, Profile, ProgramError, Reason, Timer, UiText,
@@ -21,24 +21,24 @@ use std::sync::{Arc, OnceLock};
 
 /// What all runs of a search share.
 #[derive(Debug, Default)]
-pub struct Context {
+pub struct SearchContext {
     /// Whether a run fails as soon as an external server breaks a rule.
-    pub checks_steps: bool,
+    pub checks_server_steps: bool,
     /// Whether clients send a request again when they have no reply.
-    pub has_retries: bool,
+    pub clients_retry: bool,
     /// The external server that runs some or all nodes, if there is one.
     pub server: Option<Arc<dyn ExternalProgram>>,
     /// The first error of that server in any run.
-    pub error: OnceLock<UiText>,
+    pub server_error: OnceLock<UiText>,
     /// The first error about a message that no node can send. It ends only its own run, and the search continues.
-    pub impossible_message: OnceLock<UiText>,
+    pub impossible_message_error: OnceLock<UiText>,
     /// Whether the server has given a valid response.
-    pub has_responded: AtomicBool,
+    pub has_server_responded: AtomicBool,
     /// Whether a response has announced a restart handler.
-    pub handles_restart: AtomicBool,
+    pub server_handles_restart: AtomicBool,
 }
 
-impl Context {
+impl SearchContext {
     /// Notes what a step shows about the external server. Returns whether the step is valid.
     fn observe(&self, step: &Step, sim: &dyn Simulation) -> bool {
         let Some(server) = &self.server else { return true };
@@ -48,16 +48,16 @@ impl Context {
             && let Some(program_error) = reason.program_error
         {
             // A faulty rule can lead a leader to send entries beyond its log. Another run may show what harm it does.
-            let ends_only_run = program_error == ProgramError::BeyondLog && !self.checks_steps;
-            let error = if ends_only_run { &self.impossible_message } else { &self.error };
+            let ends_only_run = program_error == ProgramError::BeyondLog && !self.checks_server_steps;
+            let error = if ends_only_run { &self.impossible_message_error } else { &self.server_error };
             error.get_or_init(|| reason.text(sim.profile().name));
             return false;
         }
 
         let asks_server = matches!(step.event, Event::Deliver(_) | Event::Timeout(..) | Event::Request(..));
         if asks_server && server.runs_node(node) {
-            self.has_responded.store(true, Ordering::Relaxed);
-            self.handles_restart.fetch_or(sim.has_restart_handler(node), Ordering::Relaxed);
+            self.has_server_responded.store(true, Ordering::Relaxed);
+            self.server_handles_restart.fetch_or(sim.has_restart_handler(node), Ordering::Relaxed);
         }
         true
     }
@@ -103,25 +103,25 @@ pub struct SentMessage {
     /// Its term, round or view.
     pub epoch: u64,
     /// The index of the event that sent it.
-    pub cause: usize,
+    pub sending_event_index: usize,
     /// Whether it has neither arrived nor been given up as lost.
-    pub is_fresh: bool,
+    pub is_in_flight: bool,
     /// The length of the chain of deliveries that led to it without changing a node. Only a recovery counts this, to end
     /// an exchange that goes in circles.
-    pub idle_deliveries: u8,
+    pub preceding_idle_deliveries: u8,
 }
 
 impl SentMessage {
-    fn new(envelope: &dyn AnyEnvelope, cause: usize) -> SentMessage {
+    fn new(envelope: &dyn AnyEnvelope, sending_event_index: usize) -> SentMessage {
         SentMessage {
             id: envelope.id(),
             from: envelope.from(),
             to: envelope.to(),
             kind: envelope.kind(),
             epoch: envelope.epoch(),
-            cause,
-            is_fresh: true,
-            idle_deliveries: 0,
+            sending_event_index,
+            is_in_flight: true,
+            preceding_idle_deliveries: 0,
         }
     }
 }
@@ -144,15 +144,15 @@ pub struct Run {
     pub events: Vec<Event>,
     /// Every message so far, in the order of sending.
     pub messages: Vec<SentMessage>,
-    /// In Raft, what followers have acknowledged so far. See [`Run::misled_leaders`].
+    /// In Raft, what followers have acknowledged so far. See [`Run::leaders_with_stale_acks`].
     acknowledgments: Vec<Acknowledgment>,
     /// The transactions of two-phase commit. They are known only if the run began at the start of the cluster.
-    transfers: Option<Transfers>,
+    transfers: Option<MoneyTransfers>,
     /// What the last event has violated. The run then takes no more steps.
     pub violation: Option<Failure>,
     /// Whether every response of an external server was valid. Otherwise the run says nothing, and takes no more steps.
-    pub is_valid: bool,
-    context: Arc<Context>,
+    pub has_valid_responses: bool,
+    context: Arc<SearchContext>,
 }
 
 impl Clone for Run {
@@ -173,7 +173,7 @@ impl Clone for Run {
 
 impl Run {
     /// Starts a run in this state. Its messages in flight can arrive, unless they are held.
-    pub fn new(from: &dyn Simulation, context: &Arc<Context>) -> Run {
+    pub fn new(from: &dyn Simulation, context: &Arc<SearchContext>) -> Run {
         let flights = from.messages_in_flight().into_iter().filter(|flight| !flight.held);
         // No event of this run has sent these messages, so they are attributed to its first.
         let first_event = 0;
@@ -185,7 +185,7 @@ impl Run {
         let family = Family::of(from.profile());
         let nodes: Vec<NodeFacts> = from.config().node_ids().map(|node| from.node(node)).collect();
         let sees_all_transfers = family == Family::TwoPhaseCommit && from.step_count() == 0;
-        let transfers = if sees_all_transfers { Some(Transfers::new(&nodes)) } else { None };
+        let transfers = if sees_all_transfers { Some(MoneyTransfers::new(&nodes)) } else { None };
 
         Run {
             sim: from.sandbox(),
@@ -196,7 +196,7 @@ impl Run {
             acknowledgments: Vec::new(),
             transfers,
             violation: None,
-            is_valid: true,
+            has_valid_responses: true,
             context: context.clone(),
         }
     }
@@ -207,7 +207,7 @@ impl Run {
 
     /// Applies an event if it is possible. Returns whether it was.
     pub async fn apply(&mut self, event: Event) -> bool {
-        if self.is_violated() || !self.is_valid || self.sim.check(&event).is_err() {
+        if self.is_violated() || !self.has_valid_responses || self.sim.check(&event).is_err() {
             return false;
         }
 
@@ -216,10 +216,10 @@ impl Run {
         yield_now().await;
 
         let Ok(step) = self.sim.apply(&event, self.sim.time()) else { return false };
-        self.is_valid = self.context.observe(&step, &*self.sim);
+        self.has_valid_responses = self.context.observe(&step, &*self.sim);
 
         self.record(event, &step);
-        if self.is_valid {
+        if self.has_valid_responses {
             self.violation = self.judge(&step);
         }
         true
@@ -262,8 +262,8 @@ impl Run {
         }
 
         let breaks_rule = step.reasons.first().is_some_and(Reason::is_recorded_violation);
-        if breaks_rule && self.context.checks_steps {
-            return Some(Failure::WrongStep);
+        if breaks_rule && self.context.checks_server_steps {
+            return Some(Failure::ServerBrokeRule);
         }
         None
     }
@@ -273,10 +273,12 @@ impl Run {
         let history = self.sim.safety();
         let clients = self.sim.clients();
         let outcome_harm = match self.family {
-            Family::Paxos => harm::of_decision(history),
-            Family::MultiPaxos => harm::of_slots(history),
+            Family::Paxos => harm::in_paxos(history),
+            Family::MultiPaxos => harm::in_multi_paxos(history),
             Family::TwoPhaseCommit => self.transfers.as_mut()?.record(step, &self.nodes, clients),
-            Family::Raft if self.context.has_retries => harm::of_retries(self.node(step.node?), clients),
+            Family::Raft if self.context.clients_retry => {
+                harm::of_duplicated_retry(self.node(step.node?), clients)
+            }
             Family::Raft | Family::PrimaryBackup | Family::Leaderless => None,
         };
 
@@ -287,7 +289,7 @@ impl Run {
     pub async fn deliver(&mut self, index: usize) -> bool {
         let is_delivered = self.apply(Event::Deliver(self.messages[index].id)).await;
         if is_delivered {
-            self.messages[index].is_fresh = false;
+            self.messages[index].is_in_flight = false;
         }
         is_delivered
     }
@@ -301,14 +303,14 @@ impl Run {
 
     /// Gives up all messages in flight as lost.
     pub fn lose_messages_in_flight(&mut self) {
-        self.lose_all_but(0);
+        self.lose_all_but_newest(0);
     }
 
     /// Gives up all messages in flight as lost, except the newest ones.
-    pub fn lose_all_but(&mut self, newest: usize) {
-        let in_flight = self.messages.iter_mut().filter(|message| message.is_fresh);
+    pub fn lose_all_but_newest(&mut self, newest: usize) {
+        let in_flight = self.messages.iter_mut().filter(|message| message.is_in_flight);
         for message in in_flight.rev().skip(newest) {
-            message.is_fresh = false;
+            message.is_in_flight = false;
         }
     }
 
@@ -323,7 +325,7 @@ impl Run {
 
     /// The former leaders that have since lost entries which a follower acknowledged to them. If such a node leads again
     /// and the old acknowledgment arrives, a faulty leader counts it for other entries.
-    pub fn misled_leaders(&self) -> NodeSet {
+    pub fn leaders_with_stale_acks(&self) -> NodeSet {
         let mut misled = NodeSet::default();
         for Acknowledgment { leader, log } in &self.acknowledgments {
             if let Some(raft) = self.raft(*leader)
@@ -372,7 +374,7 @@ impl Run {
     }
 
     /// A transaction that moves this amount from n2 to each other participant. The coordinator n1 has no account.
-    pub fn transfer_command(&self, amount: usize) -> Command {
+    pub fn money_transfer_command(&self, amount: usize) -> Command {
         let mut changes = Vec::new();
         for participant in self.node_ids().iter().skip(1) {
             let is_payer = participant.number() == 2;

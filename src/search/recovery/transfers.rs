@@ -17,7 +17,7 @@ use std::sync::Arc;
 
 /// The transfers of a run.
 #[derive(Clone, Debug)]
-pub struct Transfers {
+pub struct MoneyTransfers {
     /// The balance with which each node started.
     initial_balances: Arc<[i64]>,
     requested: Vec<Transfer>,
@@ -51,10 +51,10 @@ enum Standing {
     Unaware,
 }
 
-impl Transfers {
-    pub fn new(nodes: &[NodeFacts]) -> Transfers {
+impl MoneyTransfers {
+    pub fn new(nodes: &[NodeFacts]) -> MoneyTransfers {
         let initial_balances = nodes.iter().map(balance).collect();
-        Transfers { initial_balances, requested: Vec::new() }
+        MoneyTransfers { initial_balances, requested: Vec::new() }
     }
 
     /// Records a step, and returns the harm that it does. `nodes` and `clients` are those after it.

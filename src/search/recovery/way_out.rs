@@ -13,7 +13,7 @@ use std::sync::Arc;
 
 /// Tries a [`recovery`] in each group of connected nodes, the largest first. Returns its events up to the first state
 /// that meets the goal.
-pub(crate) fn way_out(from: &dyn Simulation, goal: impl Fn(&Facts) -> bool) -> Option<Vec<Event>> {
+pub(crate) fn recovery_to_goal(from: &dyn Simulation, goal: impl Fn(&Facts) -> bool) -> Option<Vec<Event>> {
     let facts = from.facts();
     let mut groups: Vec<NodeSet> = distinct(facts.config.node_ids().map(|node| facts.connected_to(node)));
     groups.sort_by_key(|group| Reverse(group.len()));

@@ -10,7 +10,7 @@ use crate::i18n::MessageCatalog;
 use crate::model::overview::Tone;
 use crate::model::{Attempt, Facts, NodeId, Request, RequestStatus, UiText, labels};
 use crate::search::exact::NO_OP;
-use crate::search::exact::fate::{Fate, Fates};
+use crate::search::exact::fate::{WriteFate, WriteFates};
 use crate::session::Session;
 use crate::util::text::clip;
 use std::cmp::Reverse;
@@ -28,23 +28,23 @@ pub(crate) struct AttemptRow {
     /// Whether the client has sent the request again since.
     pub is_retried: bool,
     /// What has become of the write, if the client's reply does not say it.
-    pub fate: Option<Fate>,
+    pub fate: Option<WriteFate>,
     /// Whether the protocol says "chosen" where others say "committed".
     chooses_values: bool,
 }
 
 impl Session {
     /// The fates of the writes at the current moment, whose facts are `facts`.
-    pub(crate) fn fates<'a>(&'a self, facts: &'a Facts) -> Fates<'a> {
+    pub(crate) fn fates<'a>(&'a self, facts: &'a Facts) -> WriteFates<'a> {
         // A state that was entered by hand may be one that no run produces.
         let is_reachable = self.setup.given_state.is_empty()
             || self.exact_outlook().is_ok_and(|exact| !exact.has_unsafe_commit());
-        Fates::new(self.cluster(), facts, is_reachable)
+        WriteFates::new(self.cluster(), facts, is_reachable)
     }
 }
 
 /// The newest `count` attempts, oldest first.
-pub(crate) fn latest_attempts(facts: &Facts, fates: &Fates<'_>, count: usize) -> Vec<AttemptRow> {
+pub(crate) fn latest_attempts(facts: &Facts, fates: &WriteFates<'_>, count: usize) -> Vec<AttemptRow> {
     let clients = &facts.clients;
 
     // An old request can have a recent attempt, so all retried requests are candidates too.
@@ -73,7 +73,7 @@ pub(crate) fn latest_attempts(facts: &Facts, fates: &Fates<'_>, count: usize) ->
 }
 
 /// Adds a row for each attempt of a request, without its fate. `number` counts from 0.
-fn add_attempts(rows: &mut Vec<AttemptRow>, number: u64, request: &Request, fates: &Fates<'_>) {
+fn add_attempts(rows: &mut Vec<AttemptRow>, number: u64, request: &Request, fates: &WriteFates<'_>) {
     let attempts = request.earlier_attempts.iter().cloned().chain([request.last_attempt()]);
     for (position, attempt) in attempts.enumerate() {
         rows.push(AttemptRow {
@@ -82,7 +82,7 @@ fn add_attempts(rows: &mut Vec<AttemptRow>, number: u64, request: &Request, fate
             attempt,
             is_retried: position < request.earlier_attempts.len(),
             fate: None,
-            chooses_values: fates.chooses_values(),
+            chooses_values: fates.says_chosen_for_committed(),
         });
     }
 }
@@ -124,7 +124,7 @@ impl AttemptRow {
     pub fn client_knowledge_text(&self, catalog: &MessageCatalog) -> UiText {
         match &self.attempt.status {
             // A proposer whose value has lost still replies, with the value that won.
-            RequestStatus::Pending if self.fate == Some(Fate::NeverCommits) && !self.chooses_values => {
+            RequestStatus::Pending if self.fate == Some(WriteFate::NeverCommits) && !self.chooses_values => {
                 UiText::plain("fate.no-reply")
             }
             RequestStatus::Pending => UiText::plain("fate.waiting"),
@@ -160,18 +160,18 @@ impl AttemptRow {
 
     pub(crate) fn actual_outcome_text(&self) -> Option<UiText> {
         Some(match self.fate.as_ref()? {
-            Fate::MayCommit if matches!(self.attempt.status, RequestStatus::Pending) => return None,
-            Fate::MayCommit if self.chooses_values => UiText::plain("fate.may-be-chosen"),
-            Fate::MayCommit => UiText::plain("fate.may-commit"),
-            Fate::Committed if self.chooses_values => UiText::plain("fate.chosen"),
-            Fate::Committed => UiText::plain("fate.committed"),
-            Fate::NeverCommits if self.chooses_values => UiText::plain("fate.never-chosen"),
-            Fate::NeverCommits => UiText::plain("fate.never-commits"),
-            Fate::NotAccepted => UiText::plain("fate.not-accepted"),
-            Fate::HeldBy(node) => UiText::plain("fate.held-by").with("node", *node),
-            Fate::Lost => UiText::plain("fate.lost"),
-            Fate::MissingAt(node) => UiText::plain("fate.missing-at").with("node", *node),
-            Fate::Contradicted(value) => {
+            WriteFate::MayCommit if matches!(self.attempt.status, RequestStatus::Pending) => return None,
+            WriteFate::MayCommit if self.chooses_values => UiText::plain("fate.may-be-chosen"),
+            WriteFate::MayCommit => UiText::plain("fate.may-commit"),
+            WriteFate::Committed if self.chooses_values => UiText::plain("fate.chosen"),
+            WriteFate::Committed => UiText::plain("fate.committed"),
+            WriteFate::NeverCommits if self.chooses_values => UiText::plain("fate.never-chosen"),
+            WriteFate::NeverCommits => UiText::plain("fate.never-commits"),
+            WriteFate::NotAccepted => UiText::plain("fate.not-accepted"),
+            WriteFate::HeldByPrimary(node) => UiText::plain("fate.held-by").with("node", *node),
+            WriteFate::ConfirmedButLost => UiText::plain("fate.lost"),
+            WriteFate::ConfirmedButMissingAt(node) => UiText::plain("fate.missing-at").with("node", *node),
+            WriteFate::OtherValueChosen(value) => {
                 let value = value.clone().unwrap_or_else(|| NO_OP.into());
                 UiText::plain("fate.contradicted").with("value", value)
             }
@@ -181,7 +181,7 @@ impl AttemptRow {
     /// Whether the row is good news, bad news, or an open question for the client.
     pub fn tone(&self) -> Tone {
         match (&self.attempt.status, &self.fate) {
-            (_, Some(Fate::NeverCommits)) | (RequestStatus::Refused(_), _) => Tone::Bad,
+            (_, Some(WriteFate::NeverCommits)) | (RequestStatus::Refused(_), _) => Tone::Bad,
             // A confirmed write has a fate only if the confirmation was wrong.
             (RequestStatus::Acknowledged(_), Some(_)) => Tone::Bad,
             (RequestStatus::Acknowledged(_), None) if self.request.is_stale_read => Tone::Bad,

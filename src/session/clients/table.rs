@@ -101,7 +101,7 @@ fn rejection_reasons(
     if let Some(refusal) = super::refusal(&request, protocol) {
         reasons.push(catalog.format(&refusal));
     }
-    if let Some(cause) = past.reason_for_no(&request) {
+    if let Some(cause) = past.reason_for_no_vote(&request) {
         reasons.push(catalog.reason(protocol, &cause));
     }
     reasons

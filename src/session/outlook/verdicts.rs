@@ -8,7 +8,9 @@
 use crate::i18n::MessageCatalog;
 use crate::model::{Datum, UiText};
 use crate::search::exact::logs::{self, EntryVerdict};
-use crate::search::exact::{ExactOutlook, Grounds, ItemVerdict, Move, NO_OP, Value, ValueVerdict, acceptors};
+use crate::search::exact::{
+    ExactOutlook, ItemVerdict, LogChange, NO_OP, Value, ValueVerdict, VerdictReason, acceptors,
+};
 use crate::util::text_layout::width;
 
 /// How many settled indexes or slots keep their rows before the first one that is not settled.
@@ -28,9 +30,9 @@ fn position(finding: &ItemVerdict) -> u64 {
 
 /// The last index or slot that is summarized and has no row of its own, if any.
 fn last_omitted(outlook: &ExactOutlook) -> Option<u64> {
-    let findings = &outlook.findings;
+    let findings = &outlook.verdicts;
     // A finding has an example run if something can still change there.
-    let first_unsettled = match findings.iter().find(|finding| finding.has_run()) {
+    let first_unsettled = match findings.iter().find(|finding| finding.has_witness_run()) {
         Some(unsettled) => position(unsettled),
         None => position(findings.last()?) + 1,
     };
@@ -43,7 +45,7 @@ fn last_omitted(outlook: &ExactOutlook) -> Option<u64> {
 
 /// The findings that have a row of their own.
 pub(crate) fn listed_verdicts(outlook: &ExactOutlook) -> &[ItemVerdict] {
-    let findings = &outlook.findings;
+    let findings = &outlook.verdicts;
     let Some(last) = last_omitted(outlook) else { return findings };
     let omitted_count = findings.partition_point(|finding| position(finding) <= last);
     &findings[omitted_count..]
@@ -51,7 +53,7 @@ pub(crate) fn listed_verdicts(outlook: &ExactOutlook) -> &[ItemVerdict] {
 
 /// The one row for the settled start of a long log.
 pub(crate) fn omitted_prefix_row(outlook: &ExactOutlook) -> Option<UiText> {
-    let key = match outlook.findings.first()? {
+    let key = match outlook.verdicts.first()? {
         ItemVerdict::Entry(_) => "outlook.first-entries",
         ItemVerdict::Value(_) => "outlook.first-slots",
     };
@@ -82,17 +84,17 @@ pub(crate) fn row(finding: &ItemVerdict, catalog: &MessageCatalog) -> (String, S
 
 /// What the verdicts mean, or why there are none.
 pub(crate) fn footnote(outlook: &ExactOutlook) -> UiText {
-    match outlook.findings.first() {
+    match outlook.verdicts.first() {
         Some(ItemVerdict::Entry(_)) => UiText::plain("outlook.about-entries"),
         Some(ItemVerdict::Value(_)) => UiText::plain("outlook.about-values"),
-        None => UiText::plain(format!("outlook.empty-{}", outlook.from.profile().name)),
+        None => UiText::plain(format!("outlook.empty-{}", outlook.cluster.profile().name)),
     }
 }
 
 fn entry_row(entry: &EntryVerdict, catalog: &MessageCatalog) -> Row {
     let subject =
         catalog.fill("outlook.entry", &[("index", entry.index.into()), ("term", entry.term.into())]);
-    let (verdict, reason) = match entry.verdict {
+    let (verdict, reason) = match entry.status {
         logs::EntryStatus::Safe => ("outlook.safe", String::new()),
         logs::EntryStatus::AtRisk => ("outlook.at-risk", threat(entry, catalog)),
         logs::EntryStatus::Doomed => ("outlook.doomed", catalog.get("outlook.no-winner").into()),
@@ -107,7 +109,7 @@ fn threat(entry: &EntryVerdict, catalog: &MessageCatalog) -> String {
     let moves = describe_moves(entry, catalog);
     let key = if moves.is_some() {
         "outlook.wins-later"
-    } else if entry.is_lacked_by_leader() {
+    } else if entry.is_missing_on_leader() {
         "outlook.leader-lacks"
     } else {
         "outlook.wins"
@@ -117,7 +119,7 @@ fn threat(entry: &EntryVerdict, catalog: &MessageCatalog) -> String {
 
 /// The moves that must happen before an entry can be overwritten, joined with "then". `None` if there are none.
 fn describe_moves(entry: &EntryVerdict, catalog: &MessageCatalog) -> Option<String> {
-    let moves = entry.moves();
+    let moves = entry.log_changes_to_lose();
     let phrases = moves.iter().map(|step| catalog.format(&move_text(step)));
     phrases.reduce(|before, after| {
         catalog.fill("outlook.then", &[("before", before.into()), ("after", after.into())])
@@ -126,21 +128,21 @@ fn describe_moves(entry: &EntryVerdict, catalog: &MessageCatalog) -> Option<Stri
 
 /// Describes one change to a log: an old message arrives, a node is elected first, or a leader appends or copies
 /// entries.
-fn move_text(step: &Move) -> UiText {
+fn move_text(step: &LogChange) -> UiText {
     let key = if step.message.is_some() {
         "outlook.move-message"
     } else if step.term.is_none() {
         "outlook.move-elected"
-    } else if step.from == step.to {
+    } else if step.leader == step.changed_node {
         "outlook.move-appends"
     } else {
         "outlook.move-copies"
     };
 
     UiText::plain(key)
-        .with("from", step.from)
-        .with("to", step.to)
-        .with("index", step.index)
+        .with("from", step.leader)
+        .with("to", step.changed_node)
+        .with("index", step.new_last_index)
         .with("term", step.term)
 }
 
@@ -159,7 +161,7 @@ fn value_row(finding: &ValueVerdict, catalog: &MessageCatalog) -> Row {
         .with("slot", finding.slot)
         .with("value", finding.value.as_ref().map(command_or_no_op));
 
-    let verdict = match finding.verdict {
+    let verdict = match finding.status {
         acceptors::ValueStatus::Chosen => "outlook.chosen",
         acceptors::ValueStatus::Possible => "outlook.possible",
         acceptors::ValueStatus::Impossible => "outlook.impossible",
@@ -170,23 +172,25 @@ fn value_row(finding: &ValueVerdict, catalog: &MessageCatalog) -> Row {
 
 /// Why a value is chosen, possible or impossible.
 fn value_reason(finding: &ValueVerdict) -> UiText {
-    match &finding.grounds {
-        Grounds::Accepted(ballot, nodes) => {
+    match &finding.reason {
+        VerdictReason::Accepted(ballot, nodes) => {
             UiText::plain("outlook.accepted").with("nodes", *nodes).with("ballot", *ballot)
         }
-        Grounds::Adopted(ballot, nodes) => {
+        VerdictReason::HighestInMajority(ballot, nodes) => {
             UiText::plain("outlook.adopted").with("nodes", *nodes).with("ballot", *ballot)
         }
-        Grounds::Open(nodes) if finding.slot.is_some() => {
+        VerdictReason::EmptyMajority(nodes) if finding.slot.is_some() => {
             UiText::plain("outlook.open-slot").with("nodes", *nodes)
         }
-        Grounds::Open(nodes) => UiText::plain("outlook.open").with("nodes", *nodes),
-        Grounds::Marked => UiText::plain("given.marked"),
-        Grounds::InProgress => UiText::plain("outlook.in-progress"),
-        Grounds::OtherChosen(value) => {
+        VerdictReason::EmptyMajority(nodes) => UiText::plain("outlook.open").with("nodes", *nodes),
+        VerdictReason::MarkedChosenAtStart => UiText::plain("given.marked"),
+        VerdictReason::BallotInProgress => UiText::plain("outlook.in-progress"),
+        VerdictReason::OtherChosen(value) => {
             UiText::plain("outlook.other-chosen").with("value", command_or_no_op(value))
         }
-        Grounds::Outvoted if finding.slot.is_some() => UiText::plain("outlook.outvoted-slot"),
-        Grounds::Outvoted => UiText::plain("outlook.outvoted"),
+        VerdictReason::EveryMajorityForcesOther if finding.slot.is_some() => {
+            UiText::plain("outlook.outvoted-slot")
+        }
+        VerdictReason::EveryMajorityForcesOther => UiText::plain("outlook.outvoted"),
     }
 }

@@ -27,7 +27,7 @@ impl Session {
             yield_now().await;
             let bounds = Bounds { states: Some(MAX_STATES), ..search::dead_end_bounds_from(&*from) };
             let threads = 1;
-            let mut search = Search::dead_end_after_recovery(&*from, &bounds, threads)?;
+            let mut search = Search::for_dead_end_trying_recovery(&*from, &bounds, threads)?;
             while search.advance(STATES_PER_PAUSE)?.end.is_none() {
                 yield_now().await;
             }
@@ -46,8 +46,8 @@ impl Session {
 /// Gives an example run that makes progress. If there is none, `later` is the state after the trial run, and this gives
 /// the extent of the search and the pending requests.
 fn describe(report: &SearchReport, now: &Facts, later: Option<&Facts>, catalog: &MessageCatalog) -> String {
-    let mut output = vec![report.answer(catalog)];
-    output.extend(report.commands.iter().map(|line| format!("  {}", catalog.names().show(line))));
+    let mut output = vec![report.result_sentence(catalog)];
+    output.extend(report.found_run.iter().map(|line| format!("  {}", catalog.names().show(line))));
     let Some(later) = later else { return lines(output) };
 
     output.extend(lasting_doubt(now, later).iter().map(|text| catalog.format(text)));

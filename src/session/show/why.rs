@@ -44,11 +44,11 @@ impl Session {
             let subject = Subject::parse(args, &self.grammar(), &past)?;
             subject.answer(&mut past, &self.facts()).map_err(|error| error.at_column(subject_words.column))?
         } else if current_step > 0 {
-            Subject::Moment(past.id(current_step)).answer(&mut past, &self.facts())?
+            Subject::Moment(past.moment_of_step(current_step)).answer(&mut past, &self.facts())?
         } else {
             return Ok(lines([catalog.get("show.start").into()]));
         };
-        Ok(Explainer { past, catalog }.answer(&answer.merged()))
+        Ok(Explainer { past, catalog }.answer(&answer.with_sentences_merged()))
     }
 
     /// Answers `show why-not`, which asks why something has not happened.
@@ -59,7 +59,7 @@ impl Session {
     ) -> Result<String, Diagnostic> {
         let mut past = CausalHistory::new(self.history());
         let answer = NonEvent::parse(args, &self.grammar())?.answer(&mut past, &self.facts());
-        Ok(Explainer { past, catalog }.answer(&answer.merged()))
+        Ok(Explainer { past, catalog }.answer(&answer.with_sentences_merged()))
     }
 }
 
@@ -94,7 +94,7 @@ impl Explainer<'_> {
         let Some(description) = self.past.description(number) else { return Vec::new() };
         let step = &description.step;
         let mut output = vec![format!("{number} {}", describe::event(step, self.catalog))];
-        for (text, rule) in description.in_full(self.catalog) {
+        for (text, rule) in description.sentences_with_rules(self.catalog) {
             output.push(format!("  {}", self.with_source(text, rule, step)));
         }
         for violation in &step.violations {
@@ -117,7 +117,7 @@ impl Explainer<'_> {
 
     /// The causes of an event, the newest first.
     fn causes(&mut self, number: u64) -> Vec<String> {
-        let (chain, omitted) = self.past.chain(number, MAX_CAUSES);
+        let (chain, omitted) = self.past.transitive_causes(number, MAX_CAUSES);
         if chain.is_empty() {
             return Vec::new();
         }
@@ -140,16 +140,18 @@ impl Explainer<'_> {
         let Some(last) = links.last() else { return Vec::new() };
 
         // Several links can lead to the same step, which is one effect.
-        let effects: Vec<&[CausalLink]> = links.chunk_by(|link, next| link.effect == next.effect).collect();
+        let effects: Vec<&[CausalLink]> =
+            links.chunk_by(|link, next| link.effect_step == next.effect_step).collect();
 
         let mut output = vec![catalog.fill("why.forth", &[("moment", number.into())])];
         for links in effects.iter().take(MAX_EFFECTS) {
             let passed_on =
                 describe::join_with_and(links.iter().map(|link| passed_value(link, catalog)), catalog);
-            output.push(self.chain_line(links[0].effect, Role::Effect, passed_on));
+            output.push(self.chain_line(links[0].effect_step, Role::Effect, passed_on));
         }
         if effects.len() > MAX_EFFECTS {
-            let values = [("count", (effects.len() - MAX_EFFECTS).into()), ("moment", last.effect.into())];
+            let values =
+                [("count", (effects.len() - MAX_EFFECTS).into()), ("moment", last.effect_step.into())];
             output.push(format!("  {}", catalog.fill("why.more-effects", &values)));
         }
         output
@@ -182,7 +184,7 @@ impl Explainer<'_> {
 
     /// The values that an event passed on, each once, with the moments that read them.
     fn describe_passed_on(&self, links: &[CausalLink]) -> String {
-        let reads = links.iter().map(|link| (passed_value(link, self.catalog), link.effect));
+        let reads = links.iter().map(|link| (passed_value(link, self.catalog), link.effect_step));
 
         let mut phrases = Vec::new();
         for (value, readers) in grouped(reads) {
@@ -245,8 +247,9 @@ fn setter(description: &StepDescription, link: &CausalLink, subject: &[(&str, Da
 /// equally good reasons wins.
 fn best_reason(step: &Step, subject: &[(&str, Datum)], links: Option<&[CausalLink]>) -> Option<usize> {
     let candidates = step.reasons.iter().enumerate();
-    let relevant = candidates
-        .filter(|(_, reason)| causal_history::concerns(reason, links) && !is_redundant(reason, step));
+    let relevant = candidates.filter(|(_, reason)| {
+        causal_history::is_reason_relevant(reason, links) && !is_redundant(reason, step)
+    });
     let (index, _) = relevant.max_by_key(|(_, reason)| rate_fit(reason, subject))?;
     Some(index)
 }

@@ -23,7 +23,7 @@ use strum::{IntoStaticStr, VariantArray};
 static FILES: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/assets/article");
 
 /// The width of the gutter that marks executed lines, in columns.
-pub const MARK: u16 = 3;
+pub const GUTTER_WIDTH: u16 = 3;
 /// The columns that stay empty besides the gutter.
 const MARGIN: u16 = 2;
 /// The extra indentation of the rows that continue a wrapped line.
@@ -36,7 +36,8 @@ pub enum ExcerptKind {
     /// Pseudocode.
     Code,
     /// Prose, with one step of the algorithm on each line.
-    Words,
+    #[serde(rename = "words")]
+    Prose,
 }
 
 /// A paraphrase of a part of the tutorial.
@@ -75,7 +76,7 @@ pub fn excerpts() -> &'static [Excerpt] {
 }
 
 /// The excerpts about a protocol, each with its name.
-pub fn of(protocol: &str) -> impl Iterator<Item = (&'static str, &'static Excerpt)> {
+pub fn excerpts_about(protocol: &str) -> impl Iterator<Item = (&'static str, &'static Excerpt)> {
     let matching = excerpts().iter().filter(move |excerpt| excerpt.protocol == protocol);
     matching.map(|excerpt| (excerpt.name, excerpt))
 }
@@ -95,9 +96,10 @@ impl Excerpt {
         text.map_or("", |text| text.trim_matches('\n')).lines()
     }
 
-    /// The excerpt wrapped to this width, which includes the [`MARK`] gutter. Each row comes with its line number.
+    /// The excerpt wrapped to this width, which includes the [`GUTTER_WIDTH`] gutter. Each row comes with its line
+    /// number.
     pub fn rows(&self, language: Language, columns: u16) -> Vec<(usize, String)> {
-        let width = usize::from(columns.saturating_sub(MARK + MARGIN));
+        let width = usize::from(columns.saturating_sub(GUTTER_WIDTH + MARGIN));
 
         let mut rows = Vec::new();
         for (line, line_number) in self.lines(language).zip(1..) {
@@ -118,7 +120,7 @@ impl Excerpt {
     }
 
     /// The [rows](Excerpt::rows) that a question may depend on: all but the comments of code.
-    pub(crate) fn essential_rows(&self, language: Language, columns: u16) -> Vec<(usize, String)> {
+    pub(crate) fn rows_without_comments(&self, language: Language, columns: u16) -> Vec<(usize, String)> {
         let lines: Vec<&str> = self.lines(language).collect();
         let is_comment = |line: &str| self.kind == ExcerptKind::Code && line.trim_start().starts_with('#');
 
@@ -128,7 +130,7 @@ impl Excerpt {
     }
 
     /// Whether an injected bug makes nodes execute this excerpt. Otherwise it is only displayed.
-    pub fn can_run(&self) -> bool {
+    pub fn is_executed_by_bug(&self) -> bool {
         !self.lines_by_bug.is_empty()
     }
 
@@ -204,7 +206,7 @@ impl StatementVerdict {
     }
 
     /// The number of statements with this verdict.
-    pub fn count(self) -> usize {
+    pub fn statement_count(self) -> usize {
         statements().iter().filter(|statement| statement.verdict == self).count()
     }
 }
@@ -234,12 +236,12 @@ impl Statement {
     }
 
     /// The correct fact. Empty if it has no translation into this language.
-    pub fn fact(&self, language: Language) -> &str {
+    pub fn correct_fact(&self, language: Language) -> &str {
         self.fact.get(language.code()).map_or("", String::as_str)
     }
 
     /// The script that settles the statement, with its comments in this language if it has them.
-    pub(crate) fn script(&self, language: Language) -> Option<String> {
+    pub(crate) fn demonstration_script(&self, language: Language) -> Option<String> {
         let script = FILES.get_file(format!("runs/{}.synod", self.run.as_ref()?))?.contents_utf8()?;
         let tag = format!("#{} ", language.code());
         if !script.contains(&tag) {
@@ -250,14 +252,14 @@ impl Statement {
         Some(without_english.join("\n").replace(&tag, "# "))
     }
 
-    /// Its index among the [`claims`], if it is one.
+    /// Its index among the [`statements_with_runs`], if it is one.
     pub(crate) fn claim_index(&self) -> Option<usize> {
-        claims().iter().position(|claim| claim.run == self.run)
+        statements_with_runs().iter().position(|claim| claim.run == self.run)
     }
 }
 
 /// The statements that a run settles, in the order in which the learner judges them.
-pub(crate) fn claims() -> Vec<&'static Statement> {
+pub(crate) fn statements_with_runs() -> Vec<&'static Statement> {
     let mut claims: Vec<_> = statements().iter().filter(|statement| statement.run.is_some()).collect();
     claims.sort_by_key(|claim| &claim.run);
     claims

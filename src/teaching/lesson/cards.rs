@@ -38,7 +38,7 @@ pub struct LessonCard {
     pub(super) languages: Vec<String>,
     /// The argument of `synod learn`, if that is not its id.
     #[serde(skip)]
-    pub name: Option<String>,
+    pub command_line_name: Option<String>,
     /// The contents of the lesson file.
     #[serde(skip)]
     pub(super) file: &'static [u8],
@@ -75,22 +75,22 @@ impl LessonCard {
     }
 
     /// The rule with which the lesson ends. That of a built-in lesson has no markup.
-    pub(crate) fn rule(&self, language: Language) -> &str {
+    pub(crate) fn takeaway_rule(&self, language: Language) -> &str {
         self.text("rule", language)
     }
 
     /// Whether the learner must identify a secret injected bug, which the objective would reveal.
-    pub(crate) fn is_secret(&self) -> bool {
+    pub(crate) fn has_secret_bug(&self) -> bool {
         self.summary_field("cluster", "secret").and_then(toml::Value::as_bool).unwrap_or(false)
     }
 
     /// Whether the learner looks for a short solution to the goal.
-    pub(crate) fn counts_events(&self) -> bool {
+    pub(crate) fn scores_by_event_count(&self) -> bool {
         self.summary_field("goal", "golf").and_then(toml::Value::as_bool).unwrap_or(false)
     }
 
     /// The number of events in the best known solution to the goal, if there is one.
-    pub fn par(&self) -> Option<u64> {
+    pub fn par_events(&self) -> Option<u64> {
         let par = self.summary_field("goal", "par")?.as_integer()?;
         par.try_into().ok()
     }
@@ -126,7 +126,7 @@ impl LessonCard {
     }
 
     /// Whether a task or another part has this id.
-    pub fn has(&self, id: &str) -> bool {
+    pub fn has_part(&self, id: &str) -> bool {
         std::str::from_utf8(self.file).is_ok_and(|text| text.contains(&format!("\nid = \"{id}\"\n")))
     }
 
@@ -155,7 +155,7 @@ impl LessonCard {
     }
 
     /// Whether this question of a built-in lesson comes before its rule is taught.
-    pub(crate) fn is_guess(&self, id: &str) -> bool {
+    pub(crate) fn is_unscored_guess(&self, id: &str) -> bool {
         let head = self.task_heads().find(|head| string_field(head, "id") == Some(id));
         head.is_some_and(|head| head.lines().any(|line| line == "guess = true"))
     }
@@ -167,7 +167,7 @@ impl LessonCard {
 
     /// The keys of each mission that stand before the first of its own tables.
     #[cfg(feature = "screen")]
-    pub(crate) fn mission_heads(&self) -> impl Iterator<Item = toml::Table> {
+    pub(crate) fn mission_top_level_keys(&self) -> impl Iterator<Item = toml::Table> {
         self.heads_of_kind("mission").filter_map(|head| head.parse().ok())
     }
 

@@ -10,7 +10,7 @@
 //!
 //! The checker cannot tell whether a sentence means the same as its claim. That is up to the author.
 
-use super::format::{Explore, Lesson, SpannedExpr};
+use super::format::{Lesson, ProofSearch, SpannedExpr};
 use super::{file::LessonProblem, playthrough::Playthrough};
 use crate::expr::CompiledExpr;
 use crate::model::{Diagnostic, ErrorKind, Facts, UiText};
@@ -37,13 +37,13 @@ mod tasks;
 mod unproved;
 mod unshown;
 
-pub use conclusions::{TestedConclusion, VARIANTS, test_conclusions};
+pub use conclusions::{SOLUTION_VARIANTS, TestedConclusion, test_conclusions};
 pub use unshown::warnings;
 
 /// The claim that marks a sentence that needs no proof: `[[ok|…]]`.
 const OK: &str = "ok";
 /// The number of misconceptions in the curriculum: M01, M02 and so on.
-pub const MISCONCEPTIONS: u64 = 28;
+pub const MISCONCEPTION_COUNT: u64 = 28;
 /// The most errors that are reported for one lesson.
 const MAX_PROBLEMS: usize = 100;
 
@@ -163,7 +163,7 @@ impl Checker<'_> {
 
     /// Reports an error inside a TOML string, at or after this byte of its value.
     fn report_inside(&mut self, string: &Spanned<String>, byte: usize, error: Diagnostic) {
-        self.push(|lesson| lesson.file.problem_inside(string, byte, error));
+        self.push(|lesson| lesson.file.problem_in_string(string, byte, error));
     }
 
     /// Reports an error about an expression, with the values of its subexpressions in this state.
@@ -200,7 +200,7 @@ fn check_misconceptions(checker: &mut Checker<'_>) {
     for id in lesson.misconceptions.iter().chain(of_options) {
         if !is_misconception(id.get_ref()) {
             let error = Diagnostic::about_word("check.misconception", id.get_ref());
-            checker.report_inside(id, 0, error.with("right", format!("M{MISCONCEPTIONS:02}")));
+            checker.report_inside(id, 0, error.with("right", format!("M{MISCONCEPTION_COUNT:02}")));
         }
     }
 }
@@ -209,7 +209,7 @@ fn check_misconceptions(checker: &mut Checker<'_>) {
 fn unknown_strings(checker: &Checker<'_>) -> Vec<LessonProblem> {
     let problems = expressions(checker.lesson).into_iter().filter_map(|expr| {
         let error = checker.literals.unknown_string(&expr.compiled)?;
-        Some(checker.lesson.file.problem_inside(&expr.source, 0, error))
+        Some(checker.lesson.file.problem_in_string(&expr.source, 0, error))
     });
     problems.take(MAX_PROBLEMS).collect()
 }
@@ -233,7 +233,7 @@ fn check_expressions(checker: &mut Checker<'_>) {
 fn is_misconception(id: &str) -> bool {
     let Some(digits) = id.strip_prefix('M') else { return false };
     digits.len() == 2
-        && text::parse_number(digits).is_some_and(|number| (1..=MISCONCEPTIONS).contains(&number))
+        && text::parse_number(digits).is_some_and(|number| (1..=MISCONCEPTION_COUNT).contains(&number))
 }
 
 /// All expressions of the lesson outside of texts.
@@ -244,23 +244,26 @@ fn expressions(lesson: &Lesson) -> Vec<&SpannedExpr> {
         found.extend(claims.map(|(_, expr)| expr));
         // The conditions of a goal are parts of its `reach`.
         if task.goal.is_none() {
-            found.extend(&task.expect);
+            found.extend(&task.win_conditions);
         }
-        found.extend(task.options.iter().map(|option| &option.holds));
+        found.extend(task.options.iter().map(|option| &option.correct_when));
     }
 
     let missions = (0..lesson.tasks.len()).filter_map(|task| lesson.mission(task));
     found.extend(
-        missions.flat_map(|mission| &mission.goals).flat_map(|goal| &goal.misses).map(|miss| &miss.when),
+        missions
+            .flat_map(|mission| &mission.goals)
+            .flat_map(|goal| &goal.losing_conditions)
+            .map(|miss| &miss.when),
     );
-    found.extend(lesson.measures().map(|measure| &measure.value));
+    found.extend(lesson.measurements().map(|measure| &measure.value));
     if let Some(goal) = lesson.goal() {
-        found.push(&goal.reach);
+        found.push(&goal.win_condition);
     }
-    found.extend((0..lesson.tasks.len()).filter_map(|task| lesson.avoid(task)));
-    found.extend(lesson.explores.iter().filter_map(Explore::expression));
+    found.extend((0..lesson.tasks.len()).filter_map(|task| lesson.losing_condition(task)));
+    found.extend(lesson.proof_searches.iter().filter_map(ProofSearch::expression));
     if let Some(exam) = &lesson.exam {
-        found.extend(exam.answer.iter().filter_map(|sentence| sentence.holds.as_ref()));
+        found.extend(exam.answer.iter().filter_map(|sentence| sentence.proving_condition.as_ref()));
     }
     found
 }

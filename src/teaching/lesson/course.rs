@@ -30,36 +30,36 @@ struct CourseFile {
 
 /// What follows a lesson.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Next {
+pub(crate) enum NextInCourse {
     Lesson(&'static LessonCard),
     /// The page that ends this part.
-    Score(&'static str),
+    PartScore(&'static str),
     /// The choice among the parts that follow the first.
-    Choice,
+    PartChoice,
     /// The page that ends the course.
-    Closing,
+    ClosingPage,
 }
 
-impl Next {
+impl NextInCourse {
     /// The text of the button that leads to it.
-    pub fn announcement(self, catalog: &MessageCatalog) -> String {
+    pub fn button_text(self, catalog: &MessageCatalog) -> String {
         match self {
-            Next::Lesson(card) => {
+            NextInCourse::Lesson(card) => {
                 let title = card.title(catalog.language).to_string();
                 catalog.fill(
                     "diagram.next",
                     &[("title", title.into()), ("minutes", u64::from(card.minutes).into())],
                 )
             }
-            Next::Score(_) => catalog.get("course.to-score").into(),
-            Next::Choice => catalog.get("course.to-choice").into(),
-            Next::Closing => catalog.get("course.to-closing").into(),
+            NextInCourse::PartScore(_) => catalog.get("course.to-score").into(),
+            NextInCourse::PartChoice => catalog.get("course.to-choice").into(),
+            NextInCourse::ClosingPage => catalog.get("course.to-closing").into(),
         }
     }
 }
 
 /// The id of a lesson and that of one of its tasks.
-pub(crate) type TaskName = (&'static str, &'static str);
+pub(crate) type LessonAndTaskId = (&'static str, &'static str);
 
 fn course() -> &'static CourseFile {
     static COURSE: OnceLock<CourseFile> = OnceLock::new();
@@ -67,56 +67,56 @@ fn course() -> &'static CourseFile {
 }
 
 /// The lessons of the course, in order.
-pub fn route() -> impl Iterator<Item = &'static LessonCard> {
+pub fn course_lessons() -> impl Iterator<Item = &'static LessonCard> {
     course().route.iter().filter_map(|id| card(id))
 }
 
 /// The optional lesson to which the finished course leads. It does not count toward the course.
-pub(crate) fn sequel() -> Option<&'static LessonCard> {
+pub(crate) fn optional_sequel() -> Option<&'static LessonCard> {
     card(&course().sequel)
 }
 
 /// The name of the featured bug that breaks the rule of a lesson.
-pub(crate) fn bug_of_rule(id: &str) -> Option<&'static str> {
+pub(crate) fn bug_breaking_lesson_rule(id: &str) -> Option<&'static str> {
     course().bugs.get(id).map(String::as_str)
 }
 
-pub(crate) fn leads_to_comparison(id: &str) -> bool {
+pub(crate) fn leads_to_protocol_comparison(id: &str) -> bool {
     course().comparison == id
 }
 
-pub(crate) fn is_on_route(id: &str) -> bool {
+pub(crate) fn is_in_course(id: &str) -> bool {
     course().route.iter().any(|known| known == id)
 }
 
 /// The parts of the route, each named after its chapter.
 pub(crate) fn parts() -> Vec<&'static str> {
-    let mut parts: Vec<_> = route().map(|card| card.chapter).collect();
+    let mut parts: Vec<_> = course_lessons().map(|card| card.chapter).collect();
     parts.dedup();
     parts
 }
 
 /// The first lesson of each part that can follow the first part.
-pub(crate) fn choices() -> impl Iterator<Item = &'static LessonCard> {
+pub(crate) fn first_lessons_of_later_parts() -> impl Iterator<Item = &'static LessonCard> {
     parts().into_iter().skip(1).filter_map(|part| lessons_of(part).next())
 }
 
 /// All lessons in the order of lists: the route, then the optional ones.
-pub(crate) fn in_order() -> impl Iterator<Item = &'static LessonCard> {
-    route().chain(library().iter().filter(|card| !is_on_route(&card.id)))
+pub(crate) fn all_lessons_in_order() -> impl Iterator<Item = &'static LessonCard> {
+    course_lessons().chain(library().iter().filter(|card| !is_in_course(&card.id)))
 }
 
 /// The section that lists a lesson: a part, or an optional chapter. Its title is the catalog entry `chapter.<name>`.
 pub(crate) fn section(card: &LessonCard) -> &'static str {
     match course().optional_sections.get(card.chapter) {
-        Some(optional_section) if !is_on_route(&card.id) => optional_section,
+        Some(optional_section) if !is_in_course(&card.id) => optional_section,
         _ => card.chapter,
     }
 }
 
 /// All sections, in order.
 pub(crate) fn sections() -> Vec<&'static str> {
-    let mut sections: Vec<_> = in_order().map(section).collect();
+    let mut sections: Vec<_> = all_lessons_in_order().map(section).collect();
     sections.dedup();
     sections
 }
@@ -129,22 +129,22 @@ pub(crate) fn section_title(name: &str, catalog: &MessageCatalog) -> String {
 
 /// The lessons of a section.
 pub(crate) fn lessons_of(name: &str) -> impl Iterator<Item = &'static LessonCard> {
-    in_order().filter(move |card| section(card) == name)
+    all_lessons_in_order().filter(move |card| section(card) == name)
 }
 
 /// The tasks of earlier releases that are now elsewhere, each with its present name.
-pub(crate) fn moves() -> impl Iterator<Item = (TaskName, TaskName)> {
+pub(crate) fn moved_tasks() -> impl Iterator<Item = (LessonAndTaskId, LessonAndTaskId)> {
     course().moved.iter().filter_map(|(old, new)| old.split_once('/').zip(new.split_once('/')))
 }
 
 /// The present name of a task, if it has moved.
-pub(crate) fn moved(lesson: &str, task: &str) -> Option<TaskName> {
-    moves().find(|(old, _)| *old == (lesson, task)).map(|(_, new)| new)
+pub(crate) fn new_place_of_task(lesson: &str, task: &str) -> Option<LessonAndTaskId> {
+    moved_tasks().find(|(old, _)| *old == (lesson, task)).map(|(_, new)| new)
 }
 
 /// The lesson that was split off the end of this one.
-pub(crate) fn second_half(lesson: &str) -> Option<&'static str> {
-    for ((old_lesson, _), (new_lesson, _)) in moves() {
+pub(crate) fn split_off_lesson(lesson: &str) -> Option<&'static str> {
+    for ((old_lesson, _), (new_lesson, _)) in moved_tasks() {
         if old_lesson == lesson && new_lesson != lesson {
             return Some(new_lesson);
         }

@@ -12,21 +12,21 @@ use toml::Spanned;
 #[derive(Debug)]
 pub(crate) struct Exam {
     pub question: Translated<Prose>,
-    pub answer: Vec<Sentence>,
+    pub answer: Vec<AnswerSentence>,
     /// Where to read more, such as `Raft §5.4.2`; the same in every language.
     pub cite: Option<String>,
 }
 
 /// A sentence of the answer, and its proof.
 #[derive(Debug)]
-pub(crate) struct Sentence {
+pub(crate) struct AnswerSentence {
     pub text: Translated<Prose>,
     /// The rule that it states, and where the file names it.
     pub rule: Option<(&'static Rule, Spanned<String>)>,
     /// An expression that must hold.
-    pub holds: Option<SpannedExpr>,
+    pub proving_condition: Option<SpannedExpr>,
     /// The index of the task after which it is evaluated, or `None` for the last task.
-    pub after: Option<usize>,
+    pub checked_after_task: Option<usize>,
 }
 
 impl Exam {
@@ -41,7 +41,7 @@ impl Exam {
     }
 }
 
-impl Sentence {
+impl AnswerSentence {
     pub fn to_text(&self, language: Language) -> Vec<Block> {
         blocks(&self.text, language)
     }

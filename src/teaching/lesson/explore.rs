@@ -1,12 +1,12 @@
 //! Bounded model checking for lessons: proves that something always or never happens within stated bounds.
 //!
-//! An [`Explore`] is one such search, as the lesson file describes it, with the text that reports its result.
+//! A [`ProofSearch`] is one such search, as the lesson file describes it, with the text that reports its result.
 //!
 //! The numbers in a text come from the search itself, so they are never out of date.
 //!
 //! *Always* in a text means in all runs within the stated bounds. There are no unbounded proofs.
 
-use super::format::{Explore, Lesson, SearchProperty};
+use super::format::{Lesson, ProofSearch, SearchProperty};
 use crate::model::{Diagnostic, Profile};
 use crate::search::{self, Bounds, Search, SearchEnd};
 use crate::sim::Simulation;
@@ -19,7 +19,7 @@ pub const MAX_STATES: u64 = 2_000_000;
 
 /// The numbers that the text of a search may use, each with its command-line option. For example, the row
 /// `("terms", "max-term")` says that `{{ terms }}` in a text is the bound that `synod search --max-term` sets.
-pub const NUMBERS: [(&str, &str); 11] = [
+pub const SEARCH_NUMBERS: [(&str, &str); 11] = [
     ("requests", "requests"),
     ("timeouts", "timeouts"),
     ("heartbeats", "heartbeats"),
@@ -33,15 +33,18 @@ pub const NUMBERS: [(&str, &str); 11] = [
     ("states", "states"),
 ];
 
-/// The names in [`NUMBERS`] that apply to this protocol.
-pub fn numbers(profile: &Profile) -> impl Iterator<Item = &'static str> {
-    NUMBERS.iter().filter(|(_, option)| !search::parse::is_foreign(option, profile)).map(|(name, _)| *name)
+/// The names in [`SEARCH_NUMBERS`] that apply to this protocol.
+pub fn search_number_names(profile: &Profile) -> impl Iterator<Item = &'static str> {
+    SEARCH_NUMBERS
+        .iter()
+        .filter(|(_, option)| !search::parse::is_for_other_protocol(option, profile))
+        .map(|(name, _)| *name)
 }
 
 /// The number of states that a search explores between two checks of the memory used.
 pub(super) const SLICE: u64 = 10_000;
 
-impl Explore {
+impl ProofSearch {
     /// Starts the search for a counterexample to the claim.
     fn start_search(&self, from: &dyn Simulation, threads: usize) -> Result<Search, Diagnostic> {
         match &self.property {
@@ -49,7 +52,7 @@ impl Explore {
             SearchProperty::Always(expr) => {
                 Search::new(from, &format!("not ({})", expr.compiled.text()), &self.bounds, threads)
             }
-            SearchProperty::DeadEnd => Search::dead_end(from, &self.bounds, threads),
+            SearchProperty::DeadEnd => Search::for_dead_end(from, &self.bounds, threads),
         }
     }
 
@@ -68,7 +71,7 @@ impl Explore {
 /// Searches from a state until the search ends or reaches `max_states`. Also returns whether the claim holds within the
 /// bounds, or `None` if the search was inconclusive.
 pub(super) fn run_search(
-    explore: &Explore,
+    explore: &ProofSearch,
     from: &dyn Simulation,
     threads: usize,
     max_states: u64,
@@ -89,14 +92,14 @@ pub type SearchNumbers = Arc<OnceLock<BTreeMap<&'static str, String>>>;
 
 /// Prepares the lesson's search with this index. Returns the cell for its numbers, and a function that advances the
 /// search by one slice and returns whether work remains.
-pub(crate) fn in_steps(
+pub(crate) fn incremental_search(
     lesson: &Arc<Lesson>,
     index: usize,
     from: &dyn Simulation,
 ) -> (SearchNumbers, impl FnMut() -> bool + Send + 'static) {
     let numbers = SearchNumbers::default();
     let threads = 1;
-    let mut search = lesson.explores[index].start_search(from, threads).ok();
+    let mut search = lesson.proof_searches[index].start_search(from, threads).ok();
 
     let result = numbers.clone();
     let lesson = lesson.clone();
@@ -104,7 +107,7 @@ pub(crate) fn in_steps(
         // A search that cannot start has no result. The checker reports why.
         let Some(search) = &mut search else { return false };
         let has_more = search.advance(states_per_slice(SLICE)).is_ok_and(|progress| progress.end.is_none());
-        if !has_more && lesson.explores[index].is_proved_by(search) == Some(true) {
+        if !has_more && lesson.proof_searches[index].is_proved_by(search) == Some(true) {
             result.get_or_init(|| numbers_of(search));
         }
         has_more
@@ -115,7 +118,7 @@ pub(crate) fn in_steps(
 /// The numbers of a finished search. Unlimited bounds are left out.
 fn numbers_of(search: &Search) -> BTreeMap<&'static str, String> {
     let mut numbers = BTreeMap::new();
-    for (name, _) in NUMBERS {
+    for (name, _) in SEARCH_NUMBERS {
         let value = match name {
             "states" => Some(search.progress().states),
             "depth" => Some(search.progress().depth.into()),
@@ -130,6 +133,6 @@ fn numbers_of(search: &Search) -> BTreeMap<&'static str, String> {
 
 /// The value of a bound, by the name that texts use. `None` if it is unlimited or unknown.
 pub fn bound(bounds: &Bounds, name: &str) -> Option<u64> {
-    let (_, option) = NUMBERS.iter().find(|(known, _)| *known == name)?;
+    let (_, option) = SEARCH_NUMBERS.iter().find(|(known, _)| *known == name)?;
     search::bound(bounds, option)
 }

@@ -1,8 +1,8 @@
 //! The source text of a lesson file, and errors with line and column numbers.
 //!
 //! Parsed values remember their byte *span* in the file. An error inside a string, such as a misspelled word in a
-//! command, has a position in the decoded value. [`LessonFile::inside`] maps it back to the file, past quotes and
-//! escapes.
+//! command, has a position in the decoded value. [`LessonFile::file_offset_in_string`] maps it back to the file, past
+//! quotes and escapes.
 
 use crate::i18n::Language;
 use crate::model::{Diagnostic, UiText};
@@ -62,13 +62,13 @@ pub struct LessonFile {
     /// Set if the file names no saved-run format and plays differently in several.
     pub(super) format_notice: OnceLock<UiText>,
     /// Set for a built-in outage.
-    pub(super) released_names: OnceLock<ReleasedNames>,
+    pub(super) released_names: OnceLock<StableNames>,
 }
 
 /// The names by which stored progress and links know an outage, whatever its title and its pages are now.
 #[derive(Debug)]
-pub(super) struct ReleasedNames {
-    pub record: String,
+pub(super) struct StableNames {
+    pub record_name: String,
     /// The ids of former tasks, each with the index of the task that has its text.
     pub merged_tasks: Vec<(String, usize)>,
 }
@@ -121,13 +121,13 @@ impl LessonFile {
     }
 
     /// An error inside a TOML string. The diagnostic's column is relative to byte `from` of the string's value.
-    pub fn problem_inside(&self, text: &Spanned<String>, from: usize, error: Diagnostic) -> LessonProblem {
+    pub fn problem_in_string(&self, text: &Spanned<String>, from: usize, error: Diagnostic) -> LessonProblem {
         let value = text.get_ref();
         let rest = &value[up_to(value, from).len()..];
 
         let chars_before = error.column.unwrap_or(1) - 1;
         let bytes_before = rest.char_indices().nth(chars_before).map_or(rest.len(), |(byte, _)| byte);
-        self.problem_at(self.inside(text, from + bytes_before), error)
+        self.problem_at(self.file_offset_in_string(text, from + bytes_before), error)
     }
 
     /// The error for a command or expression that stopped a run.
@@ -139,11 +139,11 @@ impl LessonFile {
             }
         };
         let evidence = parts.iter().map(|(part, value)| format!("{part} = {value}")).collect();
-        LessonProblem { evidence, ..self.problem_inside(spanned, 0, error) }
+        LessonProblem { evidence, ..self.problem_in_string(spanned, 0, error) }
     }
 
     /// Converts a byte offset in the value of a TOML string to a byte offset in the file.
-    pub fn inside(&self, text: &Spanned<String>, byte: usize) -> usize {
+    pub fn file_offset_in_string(&self, text: &Spanned<String>, byte: usize) -> usize {
         let span = text.span();
         let Some(raw) = self.text.get(span.clone()) else { return span.start };
         let has_escapes = raw.starts_with('"');

@@ -11,9 +11,9 @@ use super::file::LessonFile;
 use super::{article::Excerpt, exam::Exam};
 use crate::catalog::Setup;
 use crate::diagram::Visibility;
-use crate::diagram::board::focus::Part;
-use crate::diagram::board::labels::Label;
-use crate::diagram::board::notes::Group;
+use crate::diagram::board::filter::PicturePart;
+use crate::diagram::board::labels::CardLabel;
+use crate::diagram::board::notes::NamedNodeGroup;
 use crate::diagram::board::shards::Resharding;
 use crate::diagram::board::story::LessonStory;
 use crate::experiments::measure::Plan;
@@ -27,7 +27,7 @@ use strum::{IntoStaticStr, VariantArray};
 use toml::Spanned;
 
 pub use super::spanned::{Prose, SpannedCommand, SpannedExpr, Translated};
-pub(crate) use mission::{Miss, Mission, MissionGoal};
+pub(crate) use mission::{LosingCondition, Mission, MissionGoal};
 
 /// The ids of the chapters, in curriculum order.
 pub const CHAPTERS: [&str; 8] =
@@ -59,29 +59,29 @@ pub struct Lesson {
     /// The protocol and configuration of its cluster.
     pub setup: Setup,
     /// The commands that run before the first task.
-    pub start: Vec<SpannedCommand>,
+    pub setup_commands: Vec<SpannedCommand>,
     /// What the diagram shows at the start.
-    pub show: Visibility,
+    pub visibility: Visibility,
     /// The twin run for tasks that do not define their own.
     pub twin: Option<TwinSpec>,
     /// The tutorial excerpt for tasks that do not name their own.
-    pub article: Option<Quote>,
+    pub excerpt: Option<ExcerptReference>,
     /// The books and papers that its texts cite.
-    pub sources: Vec<Source>,
+    pub sources: Vec<CitedSource>,
     /// The tasks in order. The goal, if there is one, is the last.
     pub tasks: Vec<Task>,
     /// The searches that prove its *always* and *never* claims.
-    pub explores: Vec<Explore>,
+    pub proof_searches: Vec<ProofSearch>,
     /// The subject of the lesson, as a standard technical term.
     pub(crate) topic: Translated<Prose>,
     /// What the learner should remember, in a sentence or two. It may be empty.
-    pub(crate) rule: Translated<Prose>,
+    pub(crate) takeaway_rule: Translated<Prose>,
     /// The exam question at its end.
     pub(crate) exam: Option<Exam>,
     /// The words for the clients and the stored number, if the picture tells a story.
     pub(crate) story: Option<Arc<LessonStory>>,
     /// Whether the pages have the lab's cards and bands, and leave out what their texts are not about.
-    pub(crate) is_focused: bool,
+    pub(crate) hides_unrelated_parts: bool,
     /// The settings of the picture in all tasks.
     pub(crate) picture: PictureSpec,
     /// The source text, for locating errors.
@@ -119,16 +119,16 @@ pub type Claims = Vec<(Spanned<String>, SpannedExpr)>;
 
 /// A reference to a tutorial excerpt.
 #[derive(Debug)]
-pub struct Quote {
+pub struct ExcerptReference {
     /// The excerpt.
     pub excerpt: &'static Excerpt,
     /// The source text of its name, with its span.
-    pub source: Spanned<String>,
+    pub spanned_name: Spanned<String>,
 }
 
 /// A book or paper that a lesson cites.
 #[derive(Debug)]
-pub struct Source {
+pub struct CitedSource {
     /// The id used in `[[src:id]]`.
     pub id: Spanned<String>,
     /// The citation in each language.
@@ -141,19 +141,19 @@ pub struct TwinSpec {
     /// The protocol and configuration of the twin's cluster.
     pub setup: Setup,
     /// The names of the two runs, left and right.
-    pub sides: Translated<Vec<Prose>>,
+    pub run_names: Translated<Vec<Prose>>,
 }
 
 /// What a picture leaves out and adds.
 #[derive(Debug, Default)]
 pub(crate) struct PictureSpec {
-    pub hidden: Vec<Part>,
+    pub hidden: Vec<PicturePart>,
     /// The messages that are shown in flight in any case.
-    pub in_flight: Vec<Part>,
-    pub message_fields: Vec<&'static str>,
+    pub always_shown_in_flight: Vec<PicturePart>,
+    pub fields_in_labels: Vec<&'static str>,
     /// The number of rows that the trail keeps from before the task's first page.
-    pub earlier_rows: Option<usize>,
-    pub labels: Vec<Arc<Label>>,
+    pub earlier_trail_rows: Option<usize>,
+    pub card_labels: Vec<Arc<CardLabel>>,
 }
 
 /// One section of a lesson: something to read, predict or do.
@@ -164,20 +164,20 @@ pub struct Task {
     /// What the learner does.
     pub kind: TaskKind,
     /// What the diagram shows from here on, if that changes.
-    pub show: Option<Visibility>,
+    pub visibility: Option<Visibility>,
     /// The twin run, or `None` to use the lesson's.
     pub twin: Option<TwinSpec>,
     /// The tutorial excerpt, or `None` to use the lesson's.
-    pub article: Option<Quote>,
+    pub excerpt: Option<ExcerptReference>,
     /// The introduction, question or instructions.
     pub text: Translated<Prose>,
     /// The beats to play. In an exercise, they are the solution shown after the last hint.
     pub beats: Vec<Beat>,
     /// The options of a prediction. Empty for other tasks.
-    pub options: Vec<Choice>,
+    pub options: Vec<AnswerOption>,
     /// The conditions that the learner must reach in an exercise.
-    pub expect: Vec<SpannedExpr>,
-    /// A sentence for each condition of `expect`.
+    pub win_conditions: Vec<SpannedExpr>,
+    /// A sentence for each condition of `win_conditions`.
     pub condition_texts: Translated<Vec<Prose>>,
     /// The conclusion.
     pub conclusion: Translated<Prose>,
@@ -188,19 +188,19 @@ pub struct Task {
     /// Whether its pages show the timers.
     pub(crate) shows_timeouts: bool,
     pub(crate) picture: PictureSpec,
-    pub(crate) groups: Vec<Group>,
+    pub(crate) node_groups: Vec<NamedNodeGroup>,
     pub(crate) shards: Option<Resharding>,
     /// The full argument behind the task's text, which is shown on request.
-    pub(crate) proof: Translated<Prose>,
+    pub(crate) full_argument: Translated<Prose>,
     /// The commands that run before the task's first page.
-    pub(crate) start: Vec<SpannedCommand>,
+    pub(crate) setup_commands: Vec<SpannedCommand>,
     /// Whether the task is a question that comes before its rule is taught.
-    pub(crate) is_guess: bool,
+    pub(crate) is_unscored_guess: bool,
     pub(crate) mission: Option<Arc<Mission>>,
     /// The condition that loses an exercise.
-    pub(crate) avoid: Option<Arc<SpannedExpr>>,
+    pub(crate) losing_condition: Option<Arc<SpannedExpr>>,
     /// The verbs to which an exercise is limited. Empty if it has no such limit.
-    pub(crate) allow: Vec<&'static str>,
+    pub(crate) allowed_verbs: Vec<&'static str>,
     /// The rules of the goal, if this task is the goal.
     pub goal: Option<Goal>,
 }
@@ -211,27 +211,27 @@ impl Task {
         Task {
             id,
             kind,
-            show: None,
+            visibility: None,
             twin: None,
-            article: None,
+            excerpt: None,
             text,
             beats: Vec::new(),
             options: Vec::new(),
-            expect: Vec::new(),
+            win_conditions: Vec::new(),
             condition_texts: Translated::default(),
             conclusion: Translated::default(),
             hints: Translated::default(),
             claims: Claims::new(),
             shows_timeouts: false,
             picture: PictureSpec::default(),
-            groups: Vec::new(),
+            node_groups: Vec::new(),
             shards: None,
-            proof: Translated::default(),
-            start: Vec::new(),
-            is_guess: false,
+            full_argument: Translated::default(),
+            setup_commands: Vec::new(),
+            is_unscored_guess: false,
             mission: None,
-            avoid: None,
-            allow: Vec::new(),
+            losing_condition: None,
+            allowed_verbs: Vec::new(),
             goal: None,
         }
     }
@@ -243,18 +243,18 @@ impl Task {
 
     /// Whether all conditions of the exercise hold in a state.
     pub(crate) fn is_solved_in(&self, facts: &Arc<Facts>) -> bool {
-        self.expect.iter().all(|condition| condition.is_true(facts))
+        self.win_conditions.iter().all(|condition| condition.is_true(facts))
     }
 
     /// Whether the goal's `avoid` condition holds in a state.
     pub(super) fn is_spoiled_in(&self, facts: &Arc<Facts>) -> bool {
-        let avoid = self.goal.as_ref().and_then(|goal| goal.avoid.as_ref());
+        let avoid = self.goal.as_ref().and_then(|goal| goal.losing_condition.as_ref());
         avoid.is_some_and(|avoid| avoid.is_true(facts))
     }
 
     /// The measurements in its beats.
-    pub fn measures(&self) -> impl Iterator<Item = &Measure> {
-        self.beats.iter().filter_map(|beat| beat.measure.as_ref())
+    pub fn measurements(&self) -> impl Iterator<Item = &MeasurementSpec> {
+        self.beats.iter().filter_map(|beat| beat.measurement.as_ref())
     }
 }
 
@@ -267,7 +267,7 @@ pub enum TaskKind {
     /// Answers a multiple-choice question before the beats reveal the result.
     Predict,
     /// Exercise: drives the cluster until the expected conditions hold.
-    Act,
+    Exercise,
 }
 
 /// A few commands, and the sentence that explains them.
@@ -280,12 +280,12 @@ pub struct Beat {
     /// The claims that the explanation can refer to.
     pub claims: Claims,
     /// A measurement that runs instead of commands. Its chart replaces the nodes in the diagram.
-    pub measure: Option<Measure>,
+    pub measurement: Option<MeasurementSpec>,
 }
 
 /// A measurement: commands that run many times on a fresh cluster, and an expression evaluated after each run.
 #[derive(Debug)]
-pub struct Measure {
+pub struct MeasurementSpec {
     /// Texts refer to it as `measured.ID`.
     pub id: Spanned<String>,
     /// The configurations to compare and the number of runs.
@@ -295,20 +295,20 @@ pub struct Measure {
     /// The expression to measure.
     pub value: SpannedExpr,
     /// The settings to vary, as written in the file.
-    pub vary: Vec<Spanned<String>>,
+    pub varied_settings: Vec<Spanned<String>>,
 }
 
 /// One option of a multiple-choice question.
 #[derive(Debug)]
-pub struct Choice {
+pub struct AnswerOption {
     /// The id, unique within the task.
     pub id: Spanned<String>,
     /// The condition that makes this option correct, evaluated after the last beat.
-    pub holds: SpannedExpr,
+    pub correct_when: SpannedExpr,
     /// The text of the option.
     pub text: Translated<Prose>,
     /// Explains a wrong answer; empty for the right one.
-    pub why: Translated<Prose>,
+    pub why_wrong: Translated<Prose>,
     /// The id of the misconception that leads to this option, such as `M07`.
     pub misconception: Option<Spanned<String>>,
 }
@@ -317,30 +317,30 @@ pub struct Choice {
 #[derive(Debug)]
 pub struct Goal {
     /// The state in which the learner starts.
-    pub from: StartPoint,
-    /// The condition to reach. [`Task::expect`] lists its conjuncts.
-    pub reach: SpannedExpr,
+    pub start_point: StartPoint,
+    /// The condition to reach. [`Task::win_conditions`] lists its conjuncts.
+    pub win_condition: SpannedExpr,
     /// A condition that fails the attempt if it holds before or when the goal is reached.
-    pub avoid: Option<SpannedExpr>,
+    pub losing_condition: Option<SpannedExpr>,
     /// The number of events of the best known solution.
-    pub par: Option<Spanned<u64>>,
+    pub par_events: Option<Spanned<u64>>,
     /// Whether the checker must prove that no solution is shorter than the par.
-    pub par_proven: bool,
+    pub must_prove_par: bool,
     /// Whether events are counted, so that learners look for a short solution.
-    pub counts_events: bool,
+    pub scores_by_event_count: bool,
     /// Wrong solutions: command sequences that must not reach the goal.
     pub wrong_solutions: Vec<Vec<SpannedCommand>>,
     /// The allowed verbs. If empty, the defaults of [`allows_verb`](super::playthrough::allows_verb) apply.
-    pub allow: Vec<&'static str>,
+    pub allowed_verbs: Vec<&'static str>,
 }
 
 /// A search for what always or never happens, and the sentence that it proves.
 #[derive(Debug)]
-pub struct Explore {
+pub struct ProofSearch {
     /// The id used in `[[id|…]]`.
     pub id: Spanned<String>,
     /// The state in which the search starts.
-    pub from: StartPoint,
+    pub start_point: StartPoint,
     /// The property to prove.
     pub property: SearchProperty,
     /// The bounds of the search.
@@ -349,7 +349,7 @@ pub struct Explore {
     pub text: Translated<Prose>,
 }
 
-impl Explore {
+impl ProofSearch {
     /// The expression of that property, if it has one.
     pub(super) fn expression(&self) -> Option<&SpannedExpr> {
         self.property.expression()
@@ -361,17 +361,17 @@ impl Explore {
 pub enum StartPoint {
     /// Before the first task.
     #[default]
-    Start,
+    BeforeFirstTask,
     /// After the last task; the goal may start there.
-    Current,
+    AfterLastTask,
     /// After the beats of the task with this index.
-    After(usize),
+    AfterTask(usize),
 }
 
 impl StartPoint {
     /// The starting points that do not name a task.
     pub(super) const FIXED: [(&'static str, StartPoint); 2] =
-        [("start", StartPoint::Start), ("current", StartPoint::Current)];
+        [("start", StartPoint::BeforeFirstTask), ("current", StartPoint::AfterLastTask)];
 }
 
 /// The property that a search proves.
@@ -397,8 +397,8 @@ impl SearchProperty {
 
 impl Lesson {
     /// Whether the task with this id is a question that comes before its rule is taught.
-    pub(crate) fn is_guess(&self, id: &str) -> bool {
-        self.task(id).is_some_and(|task| self.tasks[task].is_guess)
+    pub(crate) fn is_unscored_guess(&self, id: &str) -> bool {
+        self.task_index(id).is_some_and(|task| self.tasks[task].is_unscored_guess)
     }
 
     /// The settings of the picture in the task with this index: its own, and then those of the whole lesson.
@@ -407,37 +407,38 @@ impl Lesson {
     }
 
     /// The measurements of all tasks.
-    pub fn measures(&self) -> impl Iterator<Item = &Measure> {
-        self.tasks.iter().flat_map(Task::measures)
+    pub fn measurements(&self) -> impl Iterator<Item = &MeasurementSpec> {
+        self.tasks.iter().flat_map(Task::measurements)
     }
 
     /// All commands that the lesson plays: at the start, in its tasks, and in measurements.
     pub fn commands(&self) -> impl Iterator<Item = &SpannedCommand> {
-        let task_starts = self.tasks.iter().flat_map(|task| &task.start);
-        let played = self.start.iter().chain(task_starts).chain(self.tasks.iter().flat_map(Task::commands));
-        played.chain(self.measures().flat_map(|measure| &measure.commands))
+        let task_starts = self.tasks.iter().flat_map(|task| &task.setup_commands);
+        let played =
+            self.setup_commands.iter().chain(task_starts).chain(self.tasks.iter().flat_map(Task::commands));
+        played.chain(self.measurements().flat_map(|measure| &measure.commands))
     }
 
     /// The book or paper of `[[src:id]]` in a language.
-    pub fn source(&self, id: &str, language: Language) -> Option<&str> {
+    pub fn citation(&self, id: &str, language: Language) -> Option<&str> {
         let source = self.sources.iter().find(|source| source.id.get_ref() == id)?;
         source.reference.get(language).map(|reference| reference.get_ref().as_str())
     }
 
     /// What the diagram shows in the task with this index.
-    pub fn show(&self, task: usize) -> &Visibility {
-        let latest_change = self.tasks[..=task].iter().rev().find_map(|task| task.show.as_ref());
-        latest_change.unwrap_or(&self.show)
+    pub fn visibility(&self, task: usize) -> &Visibility {
+        let latest_change = self.tasks[..=task].iter().rev().find_map(|task| task.visibility.as_ref());
+        latest_change.unwrap_or(&self.visibility)
     }
 
     /// The twin run of the task with this index, if any.
-    pub fn twin_at(&self, task: usize) -> Option<&TwinSpec> {
+    pub fn twin_of_task(&self, task: usize) -> Option<&TwinSpec> {
         self.tasks[task].twin.as_ref().or(self.twin.as_ref())
     }
 
     /// The tutorial excerpt shown in the task with this index, if any.
-    pub fn quote(&self, task: usize) -> Option<&Quote> {
-        self.tasks[task].article.as_ref().or(self.article.as_ref())
+    pub fn excerpt_of_task(&self, task: usize) -> Option<&ExcerptReference> {
+        self.tasks[task].excerpt.as_ref().or(self.excerpt.as_ref())
     }
 
     /// The final exercise, if the lesson has one.
@@ -446,7 +447,7 @@ impl Lesson {
     }
 
     /// The index of the task with this id.
-    pub fn task(&self, id: &str) -> Option<usize> {
+    pub fn task_index(&self, id: &str) -> Option<usize> {
         self.tasks.iter().position(|task| task.id.get_ref() == id).or_else(|| {
             let (_, index) =
                 self.file.released_names.get()?.merged_tasks.iter().find(|(old, _)| old == id)?;

@@ -25,7 +25,7 @@
 //! then read like any other lesson. Each page becomes a *task*, and each sentence with its commands a *beat*. The
 //! `expect` commands of a beat become a *claim*, an expression that the lesson checker proves.
 
-use super::file::ReleasedNames;
+use super::file::StableNames;
 use super::format::Lesson;
 use super::{template, tracks};
 use crate::i18n::{Language, MessageCatalog};
@@ -100,19 +100,20 @@ struct DraftAnswer {
 }
 
 /// The lesson made from the built-in incident with this name, if there is one.
-pub fn lesson(name: &str) -> Option<Arc<Lesson>> {
+pub fn incident_lesson(name: &str) -> Option<Arc<Lesson>> {
     read(name).map(Arc::new)
 }
 
 /// Gives the answers of a built-in incident the order of the screen. Scripts for `--plain` rely on the written one.
-pub(crate) fn for_screen(lesson: Arc<Lesson>) -> Arc<Lesson> {
+pub(crate) fn with_screen_answer_order(lesson: Arc<Lesson>) -> Arc<Lesson> {
     if lesson.file.released_names.get().is_some()
         && let Some(outage) = tracks::outage(lesson.id.get_ref())
-        && !outage.options.is_empty()
+        && !outage.answer_order.is_empty()
         && let Some(mut reordered) = read(&outage.name)
     {
         for task in &mut reordered.tasks {
-            task.options.sort_by_key(|option| outage.options.iter().position(|id| id == option.id.get_ref()));
+            task.options
+                .sort_by_key(|option| outage.answer_order.iter().position(|id| id == option.id.get_ref()));
         }
         return Arc::new(reordered);
     }
@@ -127,8 +128,8 @@ fn read(name: &str) -> Option<Lesson> {
     // Up to version 0.9, the preface and the last paragraph had pages of their own.
     let count = lesson.tasks.len();
     let merged_tasks = vec![("preface".into(), 0), (page_ids().nth(count)?, count - 1)];
-    let record = format!("{name}/{}", tracks::outage(name)?.record);
-    lesson.file.released_names.get_or_init(|| ReleasedNames { record, merged_tasks });
+    let record_name = format!("{name}/{}", tracks::outage(name)?.record_suffix);
+    lesson.file.released_names.get_or_init(|| StableNames { record_name, merged_tasks });
     Some(lesson)
 }
 
@@ -137,7 +138,7 @@ fn page_ids() -> impl Iterator<Item = String> {
 }
 
 /// Whether a comment is only for the lesson: a translation, or a `#twin`, `#expect`, `#show` or `#page` directive.
-pub fn is_own(comment: &str) -> bool {
+pub fn is_lesson_directive(comment: &str) -> bool {
     let first_word = comment.split(' ').next().unwrap_or_default();
     let Some(tag) = first_word.strip_prefix('#') else { return false };
 

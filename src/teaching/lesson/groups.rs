@@ -12,10 +12,10 @@ pub fn names() -> Vec<&'static str> {
 }
 
 /// The ids of the lessons in the course, on the exam track or in a section.
-pub fn ids(name: &str) -> Option<Vec<String>> {
+pub fn lesson_ids(name: &str) -> Option<Vec<String>> {
     let cards: Vec<_> = match name {
-        COURSE => course::route().collect(),
-        EXAM => tracks::short()
+        COURSE => course::course_lessons().collect(),
+        EXAM => tracks::exam_track()
             .filter_map(|step| match step {
                 TrackStep::Lesson(card) => Some(card),
                 TrackStep::Practice(_) => None,

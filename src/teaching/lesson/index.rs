@@ -5,9 +5,9 @@
 //! 2. [`query`] finds the indexed words that each typed word may mean.
 //! 3. [`ranking`] scores what has those words.
 //!
-//! A screen makes anything else findable by [describing](describe) it to an [`ItemIndex`]. A new kind of content in the
-//! lesson files needs a document in `index/corpus.rs`, and a variant of [`Found`] that [`Found::at`] gives for its
-//! address.
+//! A screen makes anything else findable by [describing](item_document) it to an [`ItemIndex`]. A new kind of content
+//! in the lesson files needs a document in `index/corpus.rs`, and a variant of [`MatchTarget`] that [`MatchTarget::at`]
+//! gives for its address.
 
 use super::cards::{LessonCard, card};
 use super::course;
@@ -40,27 +40,27 @@ const COURSE_WEIGHT: f32 = 1.03;
 
 /// Something that a search has found.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Found {
+pub(crate) enum MatchTarget {
     Lesson(&'static LessonCard),
     /// The item at this position among those of an [`ItemIndex`].
     Item(usize),
 }
 
-impl Found {
+impl MatchTarget {
     /// What a document of the built-in index stands for.
-    fn at(address: &str) -> Option<Found> {
-        card(address).map(Found::Lesson)
+    fn at(address: &str) -> Option<MatchTarget> {
+        card(address).map(MatchTarget::Lesson)
     }
 
     fn lesson(self) -> Option<&'static LessonCard> {
-        if let Found::Lesson(card) = self { Some(card) } else { None }
+        if let MatchTarget::Lesson(card) = self { Some(card) } else { None }
     }
 
     fn weight(self) -> f32 {
         match self {
-            Found::Lesson(card) if EXERCISE_CHAPTERS.contains(&card.chapter) => EXERCISE_WEIGHT,
-            Found::Lesson(card) if course::is_on_route(&card.id) => COURSE_WEIGHT,
-            Found::Lesson(_) | Found::Item(_) => 1.0,
+            MatchTarget::Lesson(card) if EXERCISE_CHAPTERS.contains(&card.chapter) => EXERCISE_WEIGHT,
+            MatchTarget::Lesson(card) if course::is_in_course(&card.id) => COURSE_WEIGHT,
+            MatchTarget::Lesson(_) | MatchTarget::Item(_) => 1.0,
         }
     }
 }
@@ -68,22 +68,27 @@ impl Found {
 /// A result of a search.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Match {
-    pub found: Found,
+    pub target: MatchTarget,
     /// Whether one of its names has every word of the query.
-    pub is_named: bool,
+    pub name_matches_all_terms: bool,
     score: f32,
     share: f32,
 }
 
 impl Match {
-    fn new(found: Found, hit: ranking::Hit) -> Match {
-        Match { found, is_named: hit.is_named, score: hit.score * found.weight(), share: hit.share }
+    fn new(target: MatchTarget, hit: ranking::Hit) -> Match {
+        Match {
+            target,
+            name_matches_all_terms: hit.name_matches_all_terms,
+            score: hit.score * target.weight(),
+            share: hit.query_coverage,
+        }
     }
 }
 
 /// The index that the build script has made.
 struct BuiltIn {
-    documents: Vec<Found>,
+    documents: Vec<MatchTarget>,
     index: Index,
 }
 
@@ -91,7 +96,7 @@ static BUILT_IN: LazyLock<BuiltIn> = LazyLock::new(|| {
     let text = include_str!(concat!(env!("OUT_DIR"), "/lessons.index"));
     let (addresses, index) = text.split_once('\n').unwrap_or_default();
     let document =
-        |address| Found::at(address).unwrap_or_else(|| panic!("a test finds the lesson {address}"));
+        |address| MatchTarget::at(address).unwrap_or_else(|| panic!("a test finds the lesson {address}"));
     BuiltIn { documents: addresses.split(' ').map(document).collect(), index: Index::read(index) }
 });
 
@@ -130,7 +135,7 @@ impl ItemIndex {
 }
 
 /// The document of an item, with the [`keywords`] of its label.
-pub(crate) fn describe(label: &UiText, description: &[UiText], catalog: &MessageCatalog) -> Document {
+pub(crate) fn item_document(label: &UiText, description: &[UiText], catalog: &MessageCatalog) -> Document {
     let mut document = vec![(Role::Name, catalog.format(label))];
     document.extend(description.iter().map(|text| (Role::Summary, catalog.format(text))));
     document.extend(keywords(&label.key, catalog));
@@ -148,7 +153,7 @@ pub(crate) fn keywords(key: &str, catalog: &MessageCatalog) -> Document {
 
 /// The lessons that match a query, the best first.
 pub(super) fn lessons(query: &str) -> Vec<&'static LessonCard> {
-    search(query, &Index::new([])).into_iter().filter_map(|result| result.found.lesson()).collect()
+    search(query, &Index::new([])).into_iter().filter_map(|result| result.target.lesson()).collect()
 }
 
 fn search(query: &str, items: &Index) -> Vec<Match> {
@@ -172,10 +177,11 @@ fn search(query: &str, items: &Index) -> Vec<Match> {
     let best_share = matches.first().map_or(0.0, |best| best.share);
     matches.retain(|result| result.share >= MIN_LESSON_SHARE * best_share);
     let further = matches.split_off(matches.len().min(MAX_LESSONS));
-    matches.extend(further.into_iter().filter(|result| result.is_named));
+    matches.extend(further.into_iter().filter(|result| result.name_matches_all_terms));
 
-    let item_hits = ranking::hits(&terms, items).into_iter().filter(|hit| hit.share >= MIN_ITEM_SHARE);
-    matches.extend(item_hits.map(|hit| Match::new(Found::Item(hit.document), hit)));
+    let item_hits =
+        ranking::hits(&terms, items).into_iter().filter(|hit| hit.query_coverage >= MIN_ITEM_SHARE);
+    matches.extend(item_hits.map(|hit| Match::new(MatchTarget::Item(hit.document), hit)));
     sort_by_score(&mut matches);
     matches
 }
@@ -197,7 +203,7 @@ fn prefer_title(query: &str, matches: &mut [Match]) {
     let is_titled = |card: &LessonCard| Language::all().any(|language| has_phrase(card.title(language)));
     let best_score = matches.iter().map(|result| result.score).fold(0.0, f32::max);
 
-    let mut titled = matches.iter_mut().filter(|result| result.found.lesson().is_some_and(is_titled));
+    let mut titled = matches.iter_mut().filter(|result| result.target.lesson().is_some_and(is_titled));
     if let (Some(only), None) = (titled.next(), titled.next()) {
         only.score = best_score.next_up();
     }
@@ -206,7 +212,7 @@ fn prefer_title(query: &str, matches: &mut [Match]) {
 /// Makes a lesson the best match.
 fn promote(id: &str, matches: &mut [Match]) {
     for result in matches {
-        if result.found.lesson().is_some_and(|card| card.id == id) {
+        if result.target.lesson().is_some_and(|card| card.id == id) {
             result.score = f32::MAX;
         }
     }
@@ -251,7 +257,7 @@ fn absent_topic(query: &str) -> Option<&'static AbsentTopic> {
 }
 
 /// Says that synod does not cover a topic that the query mentions. The closest lesson may have its own wording.
-pub(crate) fn absent(query: &str, catalog: &MessageCatalog) -> Option<String> {
+pub(crate) fn uncovered_topic_notice(query: &str, catalog: &MessageCatalog) -> Option<String> {
     let topic = absent_topic(query)?;
     let key = format!("home.absent-{}", topic.lesson);
     let key = if catalog.has(&key) { &key } else { "home.absent" };

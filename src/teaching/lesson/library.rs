@@ -27,7 +27,8 @@ pub fn sort_key(file: &[u8]) -> Option<(usize, i64)> {
 /// The lesson files that [`register_chapter`] has registered.
 static OPEN_CHAPTER: OnceLock<Vec<LessonCard>> = OnceLock::new();
 
-/// Registers lesson files, each with its file name, as a chapter for [`after`]. Only the first call has an effect.
+/// Registers lesson files, each with its file name, as a chapter for [`next_lesson`]. Only the first call has an
+/// effect.
 pub fn register_chapter(lessons: impl Iterator<Item = (String, Arc<Lesson>)>) {
     OPEN_CHAPTER.get_or_init(|| lessons.filter_map(|(name, lesson)| file_card(name, &lesson)).collect());
 }
@@ -36,35 +37,35 @@ pub fn register_chapter(lessons: impl Iterator<Item = (String, Arc<Lesson>)>) {
 fn file_card(file_name: String, lesson: &Lesson) -> Option<LessonCard> {
     let text = String::leak(lesson.file.text().into());
     let mut card = LessonCard::read(text.as_bytes())?;
-    card.name = Some(file_name);
+    card.command_line_name = Some(file_name);
     Some(card)
 }
 
-pub(crate) fn is_in_open_chapter(id: &str) -> bool {
+pub(crate) fn is_in_registered_chapter(id: &str) -> bool {
     OPEN_CHAPTER.get().is_some_and(|cards| cards.iter().any(|card| card.id == id))
 }
 
 /// The lesson that follows this one: in the opened chapter, in the course, or among the optional lessons.
-pub fn after(id: &str) -> Option<&'static LessonCard> {
-    if is_in_open_chapter(id) {
+pub fn next_lesson(id: &str) -> Option<&'static LessonCard> {
+    if is_in_registered_chapter(id) {
         return OPEN_CHAPTER.get()?.iter().skip_while(|card| card.id != id).nth(1);
     }
 
     // The last lesson of the course does not lead on to the optional ones.
-    let next = course::in_order().skip_while(|card| card.id != id).nth(1)?;
-    if course::is_on_route(&next.id) == course::is_on_route(id) { Some(next) } else { None }
+    let next = course::all_lessons_in_order().skip_while(|card| card.id != id).nth(1)?;
+    if course::is_in_course(&next.id) == course::is_in_course(id) { Some(next) } else { None }
 }
 
 /// A lesson and the index of its task with this id. A task of a built-in lesson may have moved to another one.
-pub(crate) fn with_task(lesson: Arc<Lesson>, task: &str) -> (Arc<Lesson>, Option<usize>) {
-    if let Some((new_id, new_task)) = course::moved(&lesson.record_name(), task)
+pub(crate) fn locate_task(lesson: Arc<Lesson>, task: &str) -> (Arc<Lesson>, Option<usize>) {
+    if let Some((new_id, new_task)) = course::new_place_of_task(&lesson.record_name(), task)
         && let Ok(new_lesson) = self::lesson(new_id)
     {
-        let index = new_lesson.task(new_task);
+        let index = new_lesson.task_index(new_task);
         return (new_lesson, index);
     }
 
-    let index = lesson.task(task);
+    let index = lesson.task_index(task);
     (lesson, index)
 }
 
@@ -94,7 +95,7 @@ impl Lesson {
     /// the key of any other lesson includes its title, as in `my-lesson/a-title`.
     pub fn record_name(&self) -> String {
         if let Some(names) = self.file.released_names.get() {
-            return names.record.clone();
+            return names.record_name.clone();
         }
         let id = self.id.get_ref();
         if is_built_in(&self.file) {
@@ -124,7 +125,7 @@ pub fn lesson(id: &str) -> Result<Arc<Lesson>, Diagnostic> {
     if let Some(card) = card(id) {
         return Ok(card.lesson());
     }
-    if let Some(incident) = from_script::lesson(id) {
+    if let Some(incident) = from_script::incident_lesson(id) {
         return Ok(incident);
     }
 

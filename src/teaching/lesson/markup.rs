@@ -40,7 +40,7 @@ pub(super) const FIRST_CJK_CHAR: char = '\u{2e80}';
 
 /// The key for each action, as texts display it. Keys that work only in the lab are prefixed with the key that opens
 /// the lab. For example, the row `("break", "tab b")` makes `{{ key("break") }}` display as `tab b`.
-pub const KEYS: [(&str, &str); 23] = [
+pub const ACTION_KEYS: [(&str, &str); 23] = [
     // Keys that work in a lesson.
     ("step", "space"),
     ("enter", "enter"),
@@ -85,13 +85,13 @@ const NODE_KEYS: [(&str, &str); 9] = [
 ];
 
 /// Every action that a text can name, with its key.
-pub fn all_keys() -> impl Iterator<Item = &'static (&'static str, &'static str)> + Clone {
-    KEYS.iter().chain(&TURN_KEYS).chain(&VIEW_KEYS).chain(&NODE_KEYS)
+pub fn all_action_keys() -> impl Iterator<Item = &'static (&'static str, &'static str)> + Clone {
+    ACTION_KEYS.iter().chain(&TURN_KEYS).chain(&VIEW_KEYS).chain(&NODE_KEYS)
 }
 
 /// The key for the action with this name.
-pub fn key(name: &str) -> Option<String> {
-    all_keys().find(|(known, _)| *known == name).map(|(_, label)| String::from(*label))
+pub fn key_of_action(name: &str) -> Option<String> {
+    all_action_keys().find(|(known, _)| *known == name).map(|(_, label)| String::from(*label))
 }
 
 /// Looks up a key, a message label or a number of a search by name. Returns `None` for an unknown name.
@@ -114,7 +114,7 @@ pub struct Placeholder {
     /// What replaces it.
     pub content: PlaceholderContent,
     /// The position of `{{ … }}` in the text.
-    pub at: Range<usize>,
+    pub byte_range: Range<usize>,
 }
 
 /// The content of a placeholder.
@@ -123,15 +123,15 @@ pub enum PlaceholderContent {
     /// The value of an expression.
     Value(CompiledExpr),
     /// The key of an action.
-    Key(String),
+    ActionKey(String),
     /// A number of a search, by its name.
-    Number(String),
+    SearchNumber(String),
     /// The label of a message, by its catalog key.
-    Label(String),
+    MessageLabel(String),
     /// The clients' requests as bars on a timeline. It replaces its whole paragraph.
-    Timeline {
+    ClientTimeline {
         /// Whether dots mark a valid order, if there is one.
-        with_order: bool,
+        marks_valid_order: bool,
     },
 }
 
@@ -143,7 +143,7 @@ pub struct Reference {
     /// Whether it refers to a source rather than a claim.
     pub is_source: bool,
     /// The position of `[[…]]` in the text.
-    pub at: Range<usize>,
+    pub byte_range: Range<usize>,
 }
 
 /// A paragraph, a list item or a table row.
@@ -231,16 +231,25 @@ pub struct Style {
     /// Inline code.
     pub code: bool,
     /// A value that replaced a placeholder.
-    pub value: bool,
+    #[serde(rename = "value")]
+    pub is_placeholder_value: bool,
     /// The name of a key.
-    pub key: bool,
+    #[serde(rename = "key")]
+    pub is_key_name: bool,
     /// The 1-based index of its claim in [`Text::references`], or 0 outside a claim.
-    pub claim: u8,
+    #[serde(rename = "claim")]
+    pub claim_number: u8,
 }
 
 /// The style of the separator before a table cell. No text has it, because a span is never both a value and a key.
-const BEFORE_CELL: Style =
-    Style { emphasis: false, strong: false, code: false, value: true, key: true, claim: 0 };
+const BEFORE_CELL: Style = Style {
+    emphasis: false,
+    strong: false,
+    code: false,
+    is_placeholder_value: true,
+    is_key_name: true,
+    claim_number: 0,
+};
 
 impl Text {
     /// Parses a text. `numbers` names the search numbers that it may use. Errors carry a column.
@@ -274,9 +283,9 @@ impl Text {
         for block in self.blocks.iter().filter(|block| block.spans.len() > 1) {
             for index in block.spans.iter().filter_map(placeholder_index) {
                 let gap = &self.placeholders[index];
-                if matches!(gap.content, PlaceholderContent::Timeline { .. }) {
+                if matches!(gap.content, PlaceholderContent::ClientTimeline { .. }) {
                     return Err(Diagnostic::from_key("lesson.timeline-alone")
-                        .at_column(column(&self.source, gap.at.start)));
+                        .at_column(column(&self.source, gap.byte_range.start)));
                 }
             }
         }
@@ -299,11 +308,11 @@ impl Text {
     }
 
     pub(crate) fn has_timeline(&self) -> bool {
-        self.placeholders.iter().any(|gap| matches!(gap.content, PlaceholderContent::Timeline { .. }))
+        self.placeholders.iter().any(|gap| matches!(gap.content, PlaceholderContent::ClientTimeline { .. }))
     }
 
     /// Whether the text refers to the claim with this id.
-    pub fn claims(&self, id: &str) -> bool {
+    pub fn refers_to_claim(&self, id: &str) -> bool {
         self.references.iter().any(|reference| !reference.is_source && reference.id == id)
     }
 
@@ -323,10 +332,10 @@ impl Text {
         for block in &mut blocks {
             for span in &mut block.spans {
                 let Some(index) = placeholder_index(span) else { continue };
-                let is_key = matches!(self.placeholders[index].content, PlaceholderContent::Key(_));
+                let is_key = matches!(self.placeholders[index].content, PlaceholderContent::ActionKey(_));
                 span.text = values[index].clone();
-                span.style.key = is_key;
-                span.style.value = !is_key;
+                span.style.is_key_name = is_key;
+                span.style.is_placeholder_value = !is_key;
             }
             block.spans.retain(|span| !span.text.is_empty());
         }
@@ -339,10 +348,12 @@ impl Text {
         for block in &self.blocks {
             let first_placeholder =
                 block.spans.first().and_then(placeholder_index).map(|index| &self.placeholders[index]);
-            if let Some(Placeholder { content: PlaceholderContent::Timeline { with_order }, .. }) =
-                first_placeholder
+            if let Some(Placeholder {
+                content: PlaceholderContent::ClientTimeline { marks_valid_order },
+                ..
+            }) = first_placeholder
             {
-                blocks.extend(facts.clients.timeline(*with_order).into_iter().map(timeline_row));
+                blocks.extend(facts.clients.timeline(*marks_valid_order).into_iter().map(timeline_row));
             } else {
                 blocks.push(block.clone());
             }
@@ -356,15 +367,15 @@ impl PlaceholderContent {
     fn value(&self, facts: &Arc<Facts>, keys: Lookup<'_>, numbers: Lookup<'_>) -> Result<String, Diagnostic> {
         Ok(match self {
             PlaceholderContent::Value(expr) => expr.value(facts)?,
-            PlaceholderContent::Key(name) => {
+            PlaceholderContent::ActionKey(name) => {
                 let label = keys(name).unwrap_or_else(|| name.clone());
                 // The key `1-9` is shown with the number of nodes, as in `1-3`.
                 label.replace('9', &facts.nodes.len().to_string())
             }
-            PlaceholderContent::Number(name) => numbers(name).unwrap_or_else(|| name.clone()),
-            PlaceholderContent::Label(key) => keys(key).unwrap_or_else(|| key.clone()),
+            PlaceholderContent::SearchNumber(name) => numbers(name).unwrap_or_else(|| name.clone()),
+            PlaceholderContent::MessageLabel(key) => keys(key).unwrap_or_else(|| key.clone()),
             // A timeline is a table rather than a text.
-            PlaceholderContent::Timeline { .. } => String::new(),
+            PlaceholderContent::ClientTimeline { .. } => String::new(),
         })
     }
 }
@@ -393,7 +404,7 @@ fn check_source(source: &str) -> Result<(), Diagnostic> {
 }
 
 /// Each block as one line without styles.
-pub fn plain(blocks: &[Block]) -> Vec<String> {
+pub fn plain_lines(blocks: &[Block]) -> Vec<String> {
     blocks.iter().map(plain_line).collect()
 }
 
@@ -489,7 +500,7 @@ fn extract_placeholders(
         markdown.push_str(&source[copied_bytes..open]);
         markdown.extend(char::from_u32(FIRST_STAND_IN + gaps.len() as u32));
         markdown.extend(std::iter::repeat_n(PADDING, end - markdown.len()));
-        gaps.push(Placeholder { content: insert, at: open..end });
+        gaps.push(Placeholder { content: insert, byte_range: open..end });
         copied_bytes = end;
     }
 
@@ -500,17 +511,17 @@ fn extract_placeholders(
 /// Parses the content of a placeholder.
 fn read_insert(content: &str, grammar: &Grammar, numbers: &[&str]) -> Result<PlaceholderContent, Diagnostic> {
     if let Some(name) = call_argument("key", content) {
-        return Ok(PlaceholderContent::Key(action_name(name)));
+        return Ok(PlaceholderContent::ActionKey(action_name(name)));
     }
     if let Some(name) = call_argument("label", content) {
-        return Ok(PlaceholderContent::Label(format!("message.{}.{name}", grammar.profile.name)));
+        return Ok(PlaceholderContent::MessageLabel(format!("message.{}.{name}", grammar.profile.name)));
     }
-    let with_order = call_argument("timeline", content) == Some("order");
-    if with_order || content == "timeline()" {
-        return Ok(PlaceholderContent::Timeline { with_order });
+    let marks_valid_order = call_argument("timeline", content) == Some("order");
+    if marks_valid_order || content == "timeline()" {
+        return Ok(PlaceholderContent::ClientTimeline { marks_valid_order });
     }
     if numbers.contains(&content) {
-        return Ok(PlaceholderContent::Number(content.into()));
+        return Ok(PlaceholderContent::SearchNumber(content.into()));
     }
     CompiledExpr::new(content, grammar.profile, grammar.nodes).map(PlaceholderContent::Value)
 }
@@ -601,13 +612,13 @@ impl BlockBuilder {
     }
 
     /// Begins `[[src:id]]` or `[[id|…]]`, which the parser reports as a link to this target.
-    fn start_reference(&mut self, target: &str, at: Range<usize>) {
+    fn start_reference(&mut self, target: &str, byte_range: Range<usize>) {
         let source_id = target.strip_prefix("src:");
         let is_source = source_id.is_some();
-        self.references.push(Reference { id: source_id.unwrap_or(target).into(), is_source, at });
+        self.references.push(Reference { id: source_id.unwrap_or(target).into(), is_source, byte_range });
 
         self.is_in_source = is_source;
-        self.style.claim = if is_source { 0 } else { self.references.len().try_into().unwrap_or(0) };
+        self.style.claim_number = if is_source { 0 } else { self.references.len().try_into().unwrap_or(0) };
     }
 
     fn end(&mut self, tag: TagEnd) {
@@ -621,7 +632,7 @@ impl BlockBuilder {
             TagEnd::Strong | TagEnd::TableHead => self.style.strong = false,
             TagEnd::Link => {
                 self.is_in_source = false;
-                self.style.claim = 0;
+                self.style.claim_number = 0;
             }
             TagEnd::List(_) => {
                 self.lists.pop();

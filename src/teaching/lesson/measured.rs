@@ -8,7 +8,7 @@
 //! compares.
 
 use super::file::LessonProblem;
-use super::format::{Lesson, Measure};
+use super::format::{Lesson, MeasurementSpec};
 use super::library;
 use crate::experiments::measure::{MeasureError, Plan};
 use crate::model::{Distribution, Measurement};
@@ -31,13 +31,14 @@ fn lock_cache() -> MutexGuard<'static, BTreeMap<String, Arc<Measurement>>> {
     CACHE.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-impl Measure {
+impl MeasurementSpec {
     /// The cache key: the id of the measurement, and a hash of everything that the results depend on.
     fn cache_key(&self) -> String {
         let lines: Vec<&String> = self.commands.iter().map(|line| line.source.get_ref()).collect();
         let setups: Vec<String> =
             self.plan.variants.iter().map(|choice| choice.setup.cluster_command()).collect();
-        let inputs = format!("{:?}", (setups, lines, self.value.source.get_ref(), self.plan.runs));
+        let inputs =
+            format!("{:?}", (setups, lines, self.value.source.get_ref(), self.plan.runs_per_variant));
         format!("{} {:016x}", self.id.get_ref(), SipHasher13::new().hash(inputs.as_bytes()))
     }
 
@@ -104,7 +105,7 @@ mod tests {
         let mut counted = BTreeMap::new();
         for card in library() {
             let lesson = card.lesson();
-            for measure in lesson.measures() {
+            for measure in lesson.measurements() {
                 let job = measure.job();
                 let results = job().unwrap_or_else(|stopped| panic!("{}: {stopped:?}", card.id));
                 counted.insert(measure.cache_key(), results);

@@ -68,23 +68,23 @@ impl Lesson {
     }
 
     /// The notice for a lesson whose format cannot be told.
-    pub(crate) fn format_notice(&self) -> Option<UiText> {
+    pub(crate) fn unknown_format_notice(&self) -> Option<UiText> {
         self.file.format_notice.get().cloned()
     }
 
     /// The same notice as a warning at the `[cluster]` table, where the format belongs.
     pub(super) fn format_warning(&self) -> Option<LessonProblem> {
         let table = self.file.text().find("\n[cluster]").map_or(0, |newline| newline + 1);
-        Some(self.file.error_at(&(table..table), self.format_notice()?))
+        Some(self.file.error_at(&(table..table), self.unknown_format_notice()?))
     }
 }
 
 /// The commands that set up the lesson's clusters, and those that it runs.
 fn commands(lesson: &Lesson) -> Vec<String> {
-    let twins = (0..lesson.tasks.len()).filter_map(|task| lesson.twin_at(task)).map(|twin| &twin.setup);
+    let twins = (0..lesson.tasks.len()).filter_map(|task| lesson.twin_of_task(task)).map(|twin| &twin.setup);
     let clusters = twins.chain([&lesson.setup]).map(|setup| setup.cluster_command());
     let task_commands = lesson.tasks.iter().flat_map(|task| task.commands());
-    let commands = lesson.start.iter().chain(task_commands).map(|command| command.source.get_ref());
+    let commands = lesson.setup_commands.iter().chain(task_commands).map(|command| command.source.get_ref());
     clusters.chain(commands.cloned()).collect()
 }
 
@@ -105,7 +105,7 @@ fn names_format(lesson: &Lesson) -> bool {
 /// The format of the oldest release that knew all keys of the lesson.
 fn oldest_format(lesson: &Lesson) -> RunFormat {
     let has_citation = lesson.exam.as_ref().is_some_and(|exam| exam.cite.is_some());
-    if lesson.tasks.iter().any(|task| task.mission.is_some() || !task.start.is_empty()) {
+    if lesson.tasks.iter().any(|task| task.mission.is_some() || !task.setup_commands.is_empty()) {
         RunFormat::V4
     } else if has_citation || lesson.tasks.iter().any(|task| task.shows_timeouts) {
         RunFormat::V3
@@ -154,14 +154,14 @@ impl Trial {
 fn fingerprint(tasks: &[PlayedTask]) -> u64 {
     let mut hasher = SipHasher13::new();
     for task in tasks {
-        for checkpoint in task.checkpoints() {
-            for facts in with_twin(&checkpoint.facts) {
+        for played_state in task.played_states() {
+            for facts in with_twin(&played_state.facts) {
                 hash_cluster(facts, &mut hasher);
             }
         }
 
         // The record of the clients only grows, so its last version covers the earlier ones.
-        for facts in with_twin(&task.end().facts) {
+        for facts in with_twin(&task.end_state().facts) {
             format!("{:?}", facts.clients).hash(&mut hasher);
         }
     }

@@ -1,8 +1,8 @@
 //! Missions: exercises that are played in the lab, with goals that are reached one after another.
 //!
-//! A mission is a task of the kind [`Act`](TaskKind::Act) whose conditions are ordered, and need not hold together.
-//! In a *chained* mission, a goal can speak of the run since the previous one, and going back reopens it. In any other,
-//! a goal tests one state and stays reached.
+//! A mission is a task of the kind [`Exercise`](TaskKind::Exercise) whose conditions are ordered, and need not hold
+//! together. In a *chained* mission, a goal can speak of the run since the previous one, and going back reopens it. In
+//! any other, a goal tests one state and stays reached.
 
 use super::format::Mission;
 use super::format::{Lesson, TaskKind};
@@ -31,13 +31,13 @@ impl Lesson {
         let previous = task.checked_sub(1)?;
         let replay = self.tasks.get(task)?;
         let is_one_animation =
-            replay.kind == TaskKind::Read && replay.beats.len() == 1 && self.twin_at(task).is_none();
-        (self.mission(previous)?.is_replayed && is_one_animation).then_some(previous)
+            replay.kind == TaskKind::Read && replay.beats.len() == 1 && self.twin_of_task(task).is_none();
+        (self.mission(previous)?.is_replayed_without_bugs && is_one_animation).then_some(previous)
     }
 
     /// The first value of a task's solution, or else of the lesson, that no client has sent yet. A story about deposits
     /// then continues with other amounts.
-    pub(crate) fn unused_value(&self, task: usize, facts: &Facts) -> Option<String> {
+    pub(crate) fn unsent_client_value(&self, task: usize, facts: &Facts) -> Option<String> {
         let tasks = std::iter::once(&self.tasks[task]).chain(&self.tasks);
 
         let mut values = Vec::new();

@@ -13,27 +13,27 @@ const EARLY_QUESTIONS: &str = include_str!("../../../assets/curriculum/early-que
 
 impl LessonRecord {
     fn offered(&self) -> Option<Vec<&str>> {
-        self.list(OFFERED)
+        self.id_list(OFFERED)
     }
 
     /// Lists the questions among the tasks that lie ahead of the learner.
     pub(super) fn offer(&mut self, tasks: &[Task]) {
         let questions = tasks.iter().filter(|task| task.kind == TaskKind::Predict);
         let ids: Vec<&str> = questions.map(|task| task.id.get_ref().as_str()).collect();
-        self.others.insert(OFFERED.into(), ids.into());
+        self.other_keys.insert(OFFERED.into(), ids.into());
     }
 
     /// Adds the questions that another record lists.
-    pub(crate) fn merge_offered(&mut self, other: &LessonRecord) {
+    pub(crate) fn merge_offered_questions(&mut self, other: &LessonRecord) {
         let Some(other_ids) = other.offered() else { return };
         let ids = distinct(other_ids.into_iter().chain(self.offered().unwrap_or_default()));
         let list = toml::Value::from(ids);
-        self.others.insert(OFFERED.into(), list);
+        self.other_keys.insert(OFFERED.into(), list);
     }
 
     /// The record of a visit that obliges the learner to nothing, such as a second look at a finished lesson.
-    pub(crate) fn without_offered(mut self) -> LessonRecord {
-        self.others.remove(OFFERED);
+    pub(crate) fn without_offered_questions(mut self) -> LessonRecord {
+        self.other_keys.remove(OFFERED);
         self
     }
 

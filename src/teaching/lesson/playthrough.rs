@@ -1,6 +1,6 @@
 //! Plays all commands of a lesson once, without a learner.
 //!
-//! Runs are deterministic, so this is what the learner will see. There is a [`Checkpoint`] with its facts for every
+//! Runs are deterministic, so this is what the learner will see. There is a [`PlayedState`] with its facts for every
 //! text. The [`Runner`](super::Runner) walks through them, and the [checker](super::check) evaluates the claims there.
 //!
 //! A lesson is a list of *tasks*, and a task consists of *beats*: a few commands with the sentence that explains them.
@@ -32,31 +32,31 @@ const VERBS_OFF_IN_MISSIONS: [&str; 10] =
 
 /// A state of the lesson's run at which a text is read.
 #[derive(Clone, Debug)]
-pub struct Checkpoint {
+pub struct PlayedState {
     /// The position in the run's history.
     pub moment: MomentId,
     /// The facts of the state, including those of the twin.
     pub facts: Arc<Facts>,
 }
 
-/// The checkpoints of one task.
+/// The played states of one task.
 #[derive(Clone, Debug)]
 pub struct PlayedTask {
     /// The state before its first beat.
-    pub begin: Checkpoint,
+    pub start_state: PlayedState,
     /// The state after each beat that was played.
-    pub after_beats: Vec<Checkpoint>,
+    pub after_beats: Vec<PlayedState>,
 }
 
 impl PlayedTask {
     /// The state after the last beat that was played.
-    pub fn end(&self) -> &Checkpoint {
-        self.before(self.after_beats.len())
+    pub fn end_state(&self) -> &PlayedState {
+        self.state_before_beat(self.after_beats.len())
     }
 
     /// The state before the beat with this index.
-    pub fn before(&self, beat: usize) -> &Checkpoint {
-        if beat == 0 { &self.begin } else { &self.after_beats[beat - 1] }
+    pub fn state_before_beat(&self, beat: usize) -> &PlayedState {
+        if beat == 0 { &self.start_state } else { &self.after_beats[beat - 1] }
     }
 
     /// Whether the run got to the end of the task.
@@ -65,13 +65,13 @@ impl PlayedTask {
     }
 
     /// The state before the first beat, followed by the state after each beat.
-    pub(super) fn checkpoints(&self) -> impl Iterator<Item = &Checkpoint> {
-        std::iter::once(&self.begin).chain(&self.after_beats)
+    pub(super) fn played_states(&self) -> impl Iterator<Item = &PlayedState> {
+        std::iter::once(&self.start_state).chain(&self.after_beats)
     }
 
     /// The index of the correct option, if there is one.
     pub fn correct_option(&self, task: &Task) -> Option<usize> {
-        task.options.iter().position(|option| option.holds.is_true(&self.end().facts))
+        task.options.iter().position(|option| option.correct_when.is_true(&self.end_state().facts))
     }
 }
 
@@ -81,7 +81,7 @@ pub struct Playthrough {
     /// The lesson's run.
     pub run: Session,
     /// The start of the first task, if the run got there.
-    pub begin: Option<Checkpoint>,
+    pub start_state: Option<PlayedState>,
     /// The tasks that the run has reached.
     pub played_tasks: Vec<PlayedTask>,
     /// The events that are left for solutions to the goal.
@@ -98,7 +98,7 @@ impl Playthrough {
         let run = Session::new(lesson.setup.clone()).map_err(|error| LessonProblem::new(1, error))?;
         let playthrough = Playthrough {
             run,
-            begin: None,
+            start_state: None,
             played_tasks: Vec::new(),
             budget: Budget::full(),
             twin_runs: Vec::new(),
@@ -114,7 +114,7 @@ impl Playthrough {
     /// The history of the twin in the task with this index, and its moments there.
     pub(super) fn twin_in(&self, task: usize) -> Option<(&History, &PlayedTwin)> {
         let played = self.twins.get(task)?.as_ref()?;
-        Some((self.twin_runs[played.run].history(), played))
+        Some((self.twin_runs[played.run_index].history(), played))
     }
 
     /// The cluster of the lesson's run at a moment.
@@ -128,7 +128,7 @@ impl Playthrough {
         self.last_task(lesson).is_some_and(|(task, played)| played.has_all_beats_of(task))
     }
 
-    /// The last task of the lesson with its checkpoints, if the run got there.
+    /// The last task of the lesson with its played states, if the run got there.
     pub(super) fn last_task<'a>(&self, lesson: &'a Lesson) -> Option<(&'a Task, &PlayedTask)> {
         let task = lesson.tasks.last()?;
         let played = self.played_tasks.get(lesson.tasks.len() - 1)?;
@@ -136,20 +136,20 @@ impl Playthrough {
     }
 
     /// The state after the last task before the goal, if the run got there.
-    pub fn current(&self, lesson: &Lesson) -> Option<&Checkpoint> {
+    pub fn state_after_tasks(&self, lesson: &Lesson) -> Option<&PlayedState> {
         let tasks_before_goal = lesson.tasks.len() - usize::from(lesson.goal().is_some());
         if tasks_before_goal == 0 {
-            return self.begin.as_ref();
+            return self.start_state.as_ref();
         }
-        self.played_tasks.get(tasks_before_goal - 1).map(PlayedTask::end)
+        self.played_tasks.get(tasks_before_goal - 1).map(PlayedTask::end_state)
     }
 
     /// The start of a search, if the run got there.
-    pub fn start_of(&self, since: StartPoint, lesson: &Lesson) -> Option<&Checkpoint> {
+    pub fn state_at(&self, since: StartPoint, lesson: &Lesson) -> Option<&PlayedState> {
         match since {
-            StartPoint::Start => self.begin.as_ref(),
-            StartPoint::Current => self.current(lesson),
-            StartPoint::After(task) => self.played_tasks.get(task).map(PlayedTask::end),
+            StartPoint::BeforeFirstTask => self.start_state.as_ref(),
+            StartPoint::AfterLastTask => self.state_after_tasks(lesson),
+            StartPoint::AfterTask(task) => self.played_tasks.get(task).map(PlayedTask::end_state),
         }
     }
 
@@ -163,12 +163,12 @@ impl Playthrough {
             return Err(LessonProblem::new(1, Diagnostic::from_key("lesson.empty")));
         };
 
-        let mut run = self.run.copy_until(played.begin.moment);
+        let mut run = self.run.copy_until(played.start_state.moment);
         let mut attempt = TaskAttempt::begin(&run);
         self.budget.begin_run();
 
         for command in commands {
-            let result = match allows(task, &command.command) {
+            let result = match check_allowed(task, &command.command) {
                 Ok(()) => self.budget.run(&mut run, &command.command),
                 Err(refusal) => Err(Diagnostic::new(refusal).at_column(1).into()),
             };
@@ -193,29 +193,29 @@ struct Player<'a> {
 
 impl<'a> Player<'a> {
     fn play_lesson(&mut self) -> Result<(), LessonProblem> {
-        for command in &self.lesson.start {
+        for command in &self.lesson.setup_commands {
             self.play_command(command)?;
         }
-        let start = self.checkpoint();
-        self.playthrough.begin = Some(start.clone());
+        let start = self.played_state();
+        self.playthrough.start_state = Some(start.clone());
 
         for (index, task) in self.lesson.tasks.iter().enumerate() {
-            if task.goal.as_ref().is_some_and(|goal| goal.from == StartPoint::Start) {
+            if task.goal.as_ref().is_some_and(|goal| goal.start_point == StartPoint::BeforeFirstTask) {
                 self.rewind(&start);
             }
-            for command in &self.lesson.tasks[index].start {
+            for command in &self.lesson.tasks[index].setup_commands {
                 self.play_command(command)?;
             }
-            self.switch_twin(self.lesson.twin_at(index), task)?;
+            self.switch_twin(self.lesson.twin_of_task(index), task)?;
 
-            let begin = self.checkpoint();
-            self.playthrough.played_tasks.push(PlayedTask { begin, after_beats: Vec::new() });
+            let start_state = self.played_state();
+            self.playthrough.played_tasks.push(PlayedTask { start_state, after_beats: Vec::new() });
             self.begin_twin_task();
             for beat in &task.beats {
                 let end = self.play_beat(beat)?;
                 self.playthrough.played_tasks[index].after_beats.push(end);
                 if let (Some(twin), Some(played)) = (&self.twin, &mut self.playthrough.twins[index]) {
-                    played.moments.push(twin.run.history().cursor());
+                    played.page_moments.push(twin.run.history().cursor());
                 }
             }
         }
@@ -224,15 +224,19 @@ impl<'a> Player<'a> {
 
     /// Notes where the twin is on the first page of a task.
     fn begin_twin_task(&mut self) {
-        let run = self.playthrough.twin_runs.len();
-        let previous =
-            self.playthrough.twins.last().and_then(Option::as_ref).filter(|previous| previous.run == run);
-        let before_start = previous.and_then(|previous| previous.moments.last().copied()).unwrap_or(0);
+        let run_index = self.playthrough.twin_runs.len();
+        let previous = self
+            .playthrough
+            .twins
+            .last()
+            .and_then(Option::as_ref)
+            .filter(|previous| previous.run_index == run_index);
+        let before_setup = previous.and_then(|previous| previous.page_moments.last().copied()).unwrap_or(0);
 
         let played = self.twin.as_ref().map(|twin| PlayedTwin {
-            run,
-            before_start,
-            moments: vec![twin.run.history().cursor()],
+            run_index,
+            before_setup,
+            page_moments: vec![twin.run.history().cursor()],
         });
         self.playthrough.twins.push(played);
     }
@@ -243,32 +247,32 @@ impl<'a> Player<'a> {
     }
 
     /// Returns to the state before the first task.
-    fn rewind(&mut self, start: &Checkpoint) {
+    fn rewind(&mut self, start: &PlayedState) {
         let goto = ScriptCommand::Goto(start.moment as u64);
         self.playthrough.run.run(goto, &mut |_| {}).expect("the run has been there");
         self.end_twin();
-        self.played.truncate(self.lesson.start.len());
+        self.played.truncate(self.lesson.setup_commands.len());
     }
 
     /// Plays the commands or the measurement of a beat, and returns the state after it.
-    fn play_beat(&mut self, beat: &'a Beat) -> Result<Checkpoint, LessonProblem> {
+    fn play_beat(&mut self, beat: &'a Beat) -> Result<PlayedState, LessonProblem> {
         for command in &beat.commands {
             self.play_command(command)?;
         }
-        let Some(measure) = &beat.measure else { return Ok(self.checkpoint()) };
+        let Some(measure) = &beat.measurement else { return Ok(self.played_state()) };
 
         let measured = measure.play(self.lesson)?;
         self.measured.push(measured.clone());
-        let mut end = self.checkpoint();
+        let mut end = self.played_state();
         Arc::make_mut(&mut end.facts).shown_measurement = Some(measured);
         Ok(end)
     }
 
-    fn checkpoint(&self) -> Checkpoint {
+    fn played_state(&self) -> PlayedState {
         let twin = self.twin.as_ref().map(|twin| Arc::new(twin.run.facts()));
         let facts =
             Arc::new(Facts { twin, measurements: self.measured.clone(), ..self.playthrough.run.facts() });
-        Checkpoint { moment: self.playthrough.run.history().cursor(), facts }
+        PlayedState { moment: self.playthrough.run.history().cursor(), facts }
     }
 
     /// Gives a task the twin that it asks for. A new twin first repeats all commands so far.
@@ -284,7 +288,7 @@ impl<'a> Player<'a> {
         self.end_twin();
         let twin = self.twin.insert(Twin::new(spec)?);
         for played in &self.played {
-            twin.repeat(played, &mut self.playthrough.budget, &self.lesson.file)?;
+            twin.mirror_command(played, &mut self.playthrough.budget, &self.lesson.file)?;
         }
 
         if let Some(goto) = opening_goto(task) {
@@ -300,19 +304,22 @@ impl<'a> Player<'a> {
             ScriptCommand::Plant(..) if self.has_started() => {
                 Err(Diagnostic::from_key("error.plant-late").at_column(1).into())
             }
-            // The facts of a checkpoint let an expectation read the twin as well.
+            // The facts of a played state let an expectation read the twin as well.
             ScriptCommand::Expect(expression) => {
-                self.playthrough.run.expect(expression, &self.checkpoint().facts)
+                self.playthrough.run.expect(expression, &self.played_state().facts)
             }
             other => self.playthrough.budget.run(&mut self.playthrough.run, other),
         };
         result.map_err(|stop| self.lesson.file.stopped(&command.source, stop))?;
 
         let history = self.playthrough.run.history();
-        let played =
-            PlayedCommand { command, created: first_new_moment..history.len() + 1, after: history.cursor() };
+        let played = PlayedCommand {
+            command,
+            created_moments: first_new_moment..history.len() + 1,
+            moment_after: history.cursor(),
+        };
         if let Some(twin) = &mut self.twin {
-            twin.repeat(&played, &mut self.playthrough.budget, &self.lesson.file)?;
+            twin.mirror_command(&played, &mut self.playthrough.budget, &self.lesson.file)?;
         }
         self.played.push(played);
         Ok(())
@@ -334,28 +341,28 @@ fn opening_goto(task: &Task) -> Option<&SpannedCommand> {
 
 impl Lesson {
     /// The condition that loses the exercise or the goal with this index, if it holds before that is solved.
-    pub(crate) fn avoid(&self, task: usize) -> Option<&SpannedExpr> {
+    pub(crate) fn losing_condition(&self, task: usize) -> Option<&SpannedExpr> {
         match &self.tasks[task].goal {
-            Some(goal) => goal.avoid.as_ref(),
-            None => self.tasks[task].avoid.as_deref(),
+            Some(goal) => goal.losing_condition.as_ref(),
+            None => self.tasks[task].losing_condition.as_deref(),
         }
     }
 
     /// The verbs in the `allow` list of the exercise or the goal with this index. Empty if it has none.
-    pub(crate) fn listed_verbs(&self, task: usize) -> &[&'static str] {
+    pub(crate) fn allowed_verbs(&self, task: usize) -> &[&'static str] {
         match &self.tasks[task].goal {
-            Some(goal) => &goal.allow,
-            None => &self.tasks[task].allow,
+            Some(goal) => &goal.allowed_verbs,
+            None => &self.tasks[task].allowed_verbs,
         }
     }
 
     /// Whether the learner may use commands with this verb in the exercise or the goal with this index.
     pub(crate) fn allows_verb(&self, task: usize, verb: &str) -> bool {
-        is_allowed(&self.tasks[task], self.listed_verbs(task), verb)
+        is_allowed(&self.tasks[task], self.allowed_verbs(task), verb)
     }
 
     /// Checks that the learner may use a command in the task with this index.
-    pub(crate) fn allows(&self, task: usize, command: &ScriptCommand) -> Result<(), UiText> {
+    pub(crate) fn check_allowed(&self, task: usize, command: &ScriptCommand) -> Result<(), UiText> {
         if !self.is_mission(task) {
             return check_command(command, |verb| self.allows_verb(task, verb));
         }
@@ -371,7 +378,7 @@ impl Lesson {
 
 /// Checks that the learner may use a command in an exercise or the goal, where the scheduler never runs. The `allow`
 /// list of an exercise is not part of its [`Task`], so only a [`Runner`](super::Runner) applies that.
-pub fn allows(task: &Task, line: &ScriptCommand) -> Result<(), UiText> {
+pub fn check_allowed(task: &Task, line: &ScriptCommand) -> Result<(), UiText> {
     check_command(line, |verb| allows_verb(task, verb))
 }
 
@@ -396,7 +403,7 @@ pub(super) fn verb_of(command: &ScriptCommand) -> String {
 /// resizing the cluster never is. Unless the goal lists its verbs, everything else is allowed, except that `break` and
 /// `mend` must occur in the solution.
 pub fn allows_verb(task: &Task, verb: &str) -> bool {
-    let listed_verbs = task.goal.as_ref().map_or_default(|goal| goal.allow.as_slice());
+    let listed_verbs = task.goal.as_ref().map_or_default(|goal| goal.allowed_verbs.as_slice());
     is_allowed(task, listed_verbs, verb)
 }
 
@@ -421,7 +428,7 @@ pub struct TaskAttempt {
     path: Vec<MomentId>,
     reader: HistoryReader,
     /// The number of events after which the conditions first held.
-    pub reached: Option<u64>,
+    pub solved_after_events: Option<u64>,
     /// Whether the `avoid` condition held first.
     pub is_lost: bool,
     /// The states before and after the move that spoiled the attempt. Empty if none has.
@@ -441,7 +448,7 @@ impl TaskAttempt {
             from,
             path: Vec::new(),
             reader,
-            reached: None,
+            solved_after_events: None,
             is_lost: false,
             around_spoiling_move: Vec::new(),
             avoid: None,
@@ -452,14 +459,14 @@ impl TaskAttempt {
     /// Starts an attempt at the task with this index.
     pub(super) fn at_task(lesson: &Lesson, task: usize, session: &Session) -> TaskAttempt {
         TaskAttempt {
-            avoid: lesson.tasks[task].avoid.clone(),
+            avoid: lesson.tasks[task].losing_condition.clone(),
             mission: MissionProgress::begin(lesson, task, session),
             ..TaskAttempt::begin(session)
         }
     }
 
     /// The number of events since the start.
-    pub fn events(&self) -> u64 {
+    pub fn event_count(&self) -> u64 {
         self.path.len() as u64
     }
 
@@ -481,9 +488,9 @@ impl TaskAttempt {
         let path = self.after_start(&whole_path);
 
         if let Some(mission) = &mut self.mission {
-            mission.follow(session, &task.expect);
+            mission.update_to(session, &task.win_conditions);
             if mission.is_solved() {
-                self.reached.get_or_insert(path.len() as u64);
+                self.solved_after_events.get_or_insert(path.len() as u64);
             }
             self.path = path.to_vec();
             return;
@@ -492,7 +499,7 @@ impl TaskAttempt {
         // After an undo, start over.
         if !path.starts_with(&self.path) {
             self.path.clear();
-            self.reached = None;
+            self.solved_after_events = None;
             self.is_lost = false;
             self.around_spoiling_move.clear();
         }
@@ -500,7 +507,7 @@ impl TaskAttempt {
         for moment in &path[self.path.len()..] {
             self.reader.move_to(history, *moment);
             self.path.push(*moment);
-            if self.reached.is_none() && !self.is_lost {
+            if self.solved_after_events.is_none() && !self.is_lost {
                 self.check_newest_state(history, task);
             }
         }
@@ -526,7 +533,7 @@ impl TaskAttempt {
             self.around_spoiling_move = vec![Arc::new(before.facts()), facts];
             self.is_lost = true;
         } else if task.is_solved_in(&facts) {
-            self.reached = Some(self.events());
+            self.solved_after_events = Some(self.event_count());
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Parses a lesson file, and reports all errors together.
 //!
-//! [`Fields`] hands out the fields of one TOML table. A [`LessonReader`] turns them into the parts of a [`Lesson`]. After
-//! an error it continues with a default, so that it finds the other errors too. There are three kinds of errors:
+//! [`TomlFields`] hands out the fields of one TOML table. A [`LessonReader`] turns them into the parts of a [`Lesson`].
+//! After an error it continues with a default, so that it finds the other errors too. There are three kinds of errors:
 //!
 //! - A *malformed* field is missing or has the wrong type. There is no lesson, and errors in values are not reported.
 //! - A *fatal* error in a value, such as an unknown command, means that the lesson cannot be played.
@@ -10,7 +10,7 @@
 //! This file reads the top-level table and collects the errors. The submodules read the other tables and single values.
 
 use super::file::{LessonFile, LessonProblem};
-use super::format::{CHAPTERS, Explore, Lesson, Level, Task};
+use super::format::{CHAPTERS, Lesson, Level, ProofSearch, Task};
 use crate::catalog::{self, Setup};
 use crate::diagram::Visibility;
 use crate::i18n::Language;
@@ -18,7 +18,7 @@ use crate::model::decoding;
 use crate::model::{Diagnostic, RunFormat, UiText};
 use crate::sim::parse::Grammar;
 use crate::util::text;
-use fields::{FieldProblems, Fields, MAX_PROBLEMS, SpannedText};
+use fields::{FieldProblems, MAX_PROBLEMS, SpannedText, TomlFields};
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 use std::sync::Arc;
@@ -85,7 +85,7 @@ fn read_file(
     file: Arc<LessonFile>,
     format: RunFormat,
 ) -> Result<(Option<Lesson>, Vec<LessonProblem>), Vec<LessonProblem>> {
-    let mut fields = Fields::read(&file)?;
+    let mut fields = TomlFields::read(&file)?;
     let mut cluster = fields.required_table("cluster");
     let mut reader = LessonReader::new(file.clone(), &mut cluster).map_err(|problem| vec![problem])?;
     reader.setup.config.format = format;
@@ -136,12 +136,12 @@ struct LessonReader {
 
 impl LessonReader {
     /// Reads the protocol first, because commands and expressions cannot be parsed without it.
-    fn new(file: Arc<LessonFile>, cluster: &mut Fields<'_>) -> Result<LessonReader, LessonProblem> {
+    fn new(file: Arc<LessonFile>, cluster: &mut TomlFields<'_>) -> Result<LessonReader, LessonProblem> {
         let protocol: Option<SpannedText> = cluster.required("protocol");
         let nodes: Option<Spanned<u64>> = cluster.optional("nodes");
         let entry = match &protocol {
             Some(name) => {
-                catalog::protocol(name.get_ref()).map_err(|error| file.problem_inside(name, 0, error))?
+                catalog::protocol(name.get_ref()).map_err(|error| file.problem_in_string(name, 0, error))?
             }
             // The missing name is reported, and then there is no lesson.
             None => &catalog::PROTOCOLS[0],
@@ -172,7 +172,7 @@ impl LessonReader {
     }
 
     /// Parses the lesson's languages, which must be known before any text is read.
-    fn read_languages(&mut self, fields: &mut Fields<'_>) {
+    fn read_languages(&mut self, fields: &mut TomlFields<'_>) {
         let codes: Vec<SpannedText> = fields.required("languages");
 
         // Any well-formed code is valid. The program's own languages are added as suggestions for an invalid one.
@@ -185,7 +185,7 @@ impl LessonReader {
     }
 
     /// Parses the top-level table and everything in it. `None` if the chapter or the level is invalid.
-    fn read_lesson(&mut self, fields: &mut Fields<'_>, mut cluster: Fields<'_>) -> Option<Lesson> {
+    fn read_lesson(&mut self, fields: &mut TomlFields<'_>, mut cluster: TomlFields<'_>) -> Option<Lesson> {
         let id = self.read_id(fields);
         self.read_languages(fields);
         let chapter =
@@ -194,11 +194,11 @@ impl LessonReader {
         let level = self.look_up(&fields.required_string("level"), &levels);
 
         self.read_cluster_settings(&mut cluster);
-        let start = self.read_commands(cluster.optional("start"));
-        let mut show = self.read_show(cluster.optional("show"));
+        let setup_commands = self.read_commands(cluster.optional("start"));
+        let mut visibility = self.read_show(cluster.optional("show"));
         let twin = self.read_twin(&mut cluster);
-        let article = self.read_quote(&mut cluster);
-        let is_focused = cluster.optional("focused");
+        let excerpt = self.read_quote(&mut cluster);
+        let hides_unrelated_parts = cluster.optional("focused");
         let picture = self.read_picture(&mut cluster);
         self.finish_table(cluster);
 
@@ -207,7 +207,7 @@ impl LessonReader {
 
         let mut tasks = self.read_tasks(fields);
         let mut task_ids: Vec<&str> = tasks.iter().map(|task| task.id.get_ref().as_str()).collect();
-        let explores = self.read_searches(fields, &task_ids);
+        let proof_searches = self.read_searches(fields, &task_ids);
 
         // The answer to the exam question may also refer to the state after the goal.
         if fields.has_table("goal") {
@@ -227,10 +227,10 @@ impl LessonReader {
         if tasks.is_empty() && !self.is_unplayable {
             self.report(&id, UiText::plain("lesson.empty"));
         }
-        unify_term_colors(&mut show, &mut tasks);
+        unify_term_colors(&mut visibility, &mut tasks);
 
         let topic = self.read_text(fields.optional("topic"));
-        let rule = self.read_text(fields.optional("rule"));
+        let takeaway_rule = self.read_text(fields.optional("rule"));
         let story =
             fields.table("story").map(|table| Arc::new(self.read_table(table, LessonReader::read_story)));
 
@@ -244,18 +244,18 @@ impl LessonReader {
             misconceptions: fields.optional("fixes"),
             languages: self.languages.clone(),
             setup: self.setup.clone(),
-            start,
-            show,
+            setup_commands,
+            visibility,
             twin,
-            article,
+            excerpt,
             sources,
             tasks,
-            explores,
+            proof_searches,
             topic,
-            rule,
+            takeaway_rule,
             exam,
             story,
-            is_focused,
+            hides_unrelated_parts,
             picture,
             file: self.file.clone(),
             is_valid: self.problems.is_empty(),
@@ -268,20 +268,20 @@ impl LessonReader {
     }
 
     /// Parses the `[[task]]` tables.
-    fn read_tasks(&mut self, fields: &mut Fields<'_>) -> Vec<Task> {
+    fn read_tasks(&mut self, fields: &mut TomlFields<'_>) -> Vec<Task> {
         let tables = self.within_limit(fields.tables("task"), TASKS);
-        self.task_lines.extend(tables.iter().map(Fields::lines));
+        self.task_lines.extend(tables.iter().map(TomlFields::lines));
         let tasks = self.read_tables(tables, LessonReader::read_task);
         self.check_unique(tasks.iter().map(|task| &task.id));
-        self.check_unique(tasks.iter().flat_map(Task::measures).map(|measure| &measure.id));
+        self.check_unique(tasks.iter().flat_map(Task::measurements).map(|measure| &measure.id));
         tasks
     }
 
     /// Parses the `[[explore]]` tables, and leaves out the invalid ones.
-    fn read_searches(&mut self, fields: &mut Fields<'_>, task_ids: &[&str]) -> Vec<Explore> {
+    fn read_searches(&mut self, fields: &mut TomlFields<'_>, task_ids: &[&str]) -> Vec<ProofSearch> {
         let tables = self.within_limit(fields.tables("explore"), EXPLORES);
         let searches = self.read_tables(tables, |reader, table| reader.read_search(table, task_ids));
-        let searches: Vec<Explore> = searches.into_iter().flatten().collect();
+        let searches: Vec<ProofSearch> = searches.into_iter().flatten().collect();
         self.check_unique(searches.iter().map(|search| &search.id));
         searches
     }
@@ -289,8 +289,8 @@ impl LessonReader {
     /// Parses a table with `read`, and then collects the errors in its fields.
     fn read_table<'a, T>(
         &mut self,
-        mut table: Fields<'a>,
-        read: impl FnOnce(&mut LessonReader, &mut Fields<'a>) -> T,
+        mut table: TomlFields<'a>,
+        read: impl FnOnce(&mut LessonReader, &mut TomlFields<'a>) -> T,
     ) -> T {
         let value = read(self, &mut table);
         self.finish_table(table);
@@ -299,21 +299,21 @@ impl LessonReader {
 
     fn read_tables<'a, T>(
         &mut self,
-        tables: Vec<Fields<'a>>,
-        mut read: impl FnMut(&mut LessonReader, &mut Fields<'a>) -> T,
+        tables: Vec<TomlFields<'a>>,
+        mut read: impl FnMut(&mut LessonReader, &mut TomlFields<'a>) -> T,
     ) -> Vec<T> {
         tables.into_iter().map(|table| self.read_table(table, &mut read)).collect()
     }
 
     /// Collects the errors of a table whose fields have all been taken.
-    fn finish_table(&mut self, table: Fields<'_>) {
+    fn finish_table(&mut self, table: TomlFields<'_>) {
         let FieldProblems { malformed, unknown } = table.into_problems();
         self.malformed.extend(malformed);
         self.unknown.extend(unknown);
     }
 
     /// The tables up to the limit.
-    fn within_limit<'a>(&mut self, tables: Vec<Fields<'a>>, limit: Limit) -> Vec<Fields<'a>> {
+    fn within_limit<'a>(&mut self, tables: Vec<TomlFields<'a>>, limit: Limit) -> Vec<TomlFields<'a>> {
         let mut allowed = Vec::new();
         for table in tables {
             let is_within_limit = self.count_toward(limit, 1, table.offset);
@@ -344,7 +344,7 @@ impl LessonReader {
         match result {
             Ok(value) => Some(value),
             Err(error) => {
-                self.report_recoverable(|file| file.problem_inside(source, 0, error));
+                self.report_recoverable(|file| file.problem_in_string(source, 0, error));
                 None
             }
         }
@@ -382,11 +382,12 @@ impl LessonReader {
 
 /// If any diagram of the lesson is colored by term, all are, so that colors mean the same on each page.
 fn unify_term_colors(initial: &mut Visibility, tasks: &mut [Task]) {
-    let mut shows: Vec<&mut Visibility> = tasks.iter_mut().filter_map(|task| task.show.as_mut()).collect();
+    let mut shows: Vec<&mut Visibility> =
+        tasks.iter_mut().filter_map(|task| task.visibility.as_mut()).collect();
     shows.push(initial);
 
-    let has_terms = shows.iter().any(|show| show.terms);
+    let has_terms = shows.iter().any(|show| show.colors_by_term);
     for show in shows {
-        show.terms = has_terms;
+        show.colors_by_term = has_terms;
     }
 }

@@ -14,11 +14,11 @@ pub struct LessonRecord {
     /// Whether the learner has reached the end.
     pub finished: bool,
     /// Whether a test has shown that the learner already knows the material.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    pub known: bool,
+    #[serde(rename = "known", skip_serializing_if = "std::ops::Not::not")]
+    pub known_from_test: bool,
     /// The fewest events in which the goal was reached.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub best: Option<u64>,
+    #[serde(rename = "best", skip_serializing_if = "Option::is_none")]
+    pub fewest_events: Option<u64>,
     /// The number of hints seen, by task id.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub hints: BTreeMap<String, usize>,
@@ -27,7 +27,7 @@ pub struct LessonRecord {
     pub answers: BTreeMap<String, LearnerAnswer>,
     /// Keys written by other versions, which are preserved.
     #[serde(flatten)]
-    pub others: toml::Table,
+    pub other_keys: toml::Table,
 }
 
 /// The learner's answer to a prediction.
@@ -38,11 +38,11 @@ pub struct LearnerAnswer {
     /// Whether it was correct.
     pub right: bool,
     /// Whether the question was a guess. Releases up to 0.17 did not record that.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub guess: Option<bool>,
+    #[serde(rename = "guess", default, skip_serializing_if = "Option::is_none")]
+    pub was_unscored_guess: Option<bool>,
     /// Keys written by other versions, which are preserved.
     #[serde(flatten)]
-    pub others: toml::Table,
+    pub other_keys: toml::Table,
 }
 
 /// The key that marks a stored answer as corrected.
@@ -54,63 +54,63 @@ pub(crate) const MISSION_PREFIX: &str = "mission-";
 
 impl LearnerAnswer {
     pub(crate) fn is_corrected(&self) -> bool {
-        !self.right && self.others.contains_key(CORRECTED)
+        !self.right && self.other_keys.contains_key(CORRECTED)
     }
 
     pub(crate) fn mark_corrected(&mut self) {
         if !self.right {
-            self.others.insert(CORRECTED.into(), true.into());
+            self.other_keys.insert(CORRECTED.into(), true.into());
         }
     }
 }
 
 impl LessonRecord {
     /// The list of ids under one of the other keys.
-    pub(crate) fn list(&self, key: &str) -> Option<Vec<&str>> {
-        let ids = self.others.get(key)?.as_array()?;
+    pub(crate) fn id_list(&self, key: &str) -> Option<Vec<&str>> {
+        let ids = self.other_keys.get(key)?.as_array()?;
         Some(ids.iter().filter_map(toml::Value::as_str).collect())
     }
 
     /// Adds a later answer. The first one stays, and counts as corrected if the later one is right.
     pub(crate) fn add_answer(&mut self, task: &str, later: &LearnerAnswer) {
         let first = self.answers.entry(task.into()).or_insert_with(|| later.clone());
-        first.guess = first.guess.max(later.guess);
+        first.was_unscored_guess = first.was_unscored_guess.max(later.was_unscored_guess);
         if later.right || later.is_corrected() {
             first.mark_corrected();
         }
     }
 
     /// Whether the answer to this question says that it was a guess.
-    pub(crate) fn has_guessed(&self, question: &str) -> bool {
-        self.answers.get(question).is_some_and(|answer| answer.guess == Some(true))
+    pub(crate) fn was_unscored_guess(&self, question: &str) -> bool {
+        self.answers.get(question).is_some_and(|answer| answer.was_unscored_guess == Some(true))
     }
 
     /// Whether the learner has had a hint or reached a goal in some exercise or mission.
-    pub(crate) fn has_acted(&self) -> bool {
-        !self.hints.is_empty() || self.others.keys().any(|key| task_of_key(key).is_some())
+    pub(crate) fn has_hint_or_reached_goal(&self) -> bool {
+        !self.hints.is_empty() || self.other_keys.keys().any(|key| task_of_key(key).is_some())
     }
 
     /// Removes the results of each task whose id is not accepted.
     pub(crate) fn retain_tasks(&mut self, accepts: impl Fn(&str) -> bool) {
         self.answers.retain(|task, _| accepts(task));
         self.hints.retain(|task, _| accepts(task));
-        self.others.retain(|key, _| task_of_key(key).is_none_or(&accepts));
-        self.best = self.best.filter(|_| accepts("goal"));
+        self.other_keys.retain(|key, _| task_of_key(key).is_none_or(&accepts));
+        self.fewest_events = self.fewest_events.filter(|_| accepts("goal"));
     }
 
     /// The ids of the missions that the learner has solved. Revealing a solution does not count.
     pub(crate) fn solved_missions(&self) -> impl Iterator<Item = &str> {
-        let marks = self.others.iter().filter(|(_, value)| value.as_bool() == Some(true));
+        let marks = self.other_keys.iter().filter(|(_, value)| value.as_bool() == Some(true));
         marks.filter_map(|(key, _)| key.strip_prefix(&solved_key("")))
     }
 
     pub(super) fn mark_exercise_solved(&mut self, task: &str) {
-        self.others.insert(format!("{EXERCISE_PREFIX}{task}"), true.into());
+        self.other_keys.insert(format!("{EXERCISE_PREFIX}{task}"), true.into());
     }
 
     /// The ids of the exercises that the learner has solved. Releases up to 0.9 did not record them.
     pub(crate) fn solved_exercises(&self) -> impl Iterator<Item = &str> {
-        self.others.keys().filter_map(|key| key.strip_prefix(EXERCISE_PREFIX))
+        self.other_keys.keys().filter_map(|key| key.strip_prefix(EXERCISE_PREFIX))
     }
 
     /// The number of exercises and missions that the learner has solved.
@@ -119,7 +119,7 @@ impl LessonRecord {
     }
 
     /// Records an answer, replacing any earlier one for this task.
-    pub fn answer(&mut self, task: &str, option: &str, right: bool) {
+    pub fn set_answer(&mut self, task: &str, option: &str, right: bool) {
         let answer = LearnerAnswer { option: option.into(), right, ..LearnerAnswer::default() };
         self.answers.insert(task.into(), answer);
     }

@@ -2,22 +2,22 @@
 //!
 //! The TUI, the plain mode, the tests and the checker all use a [`Runner`]. It is on one [`Page`] of a task, and
 //! [`Runner::advance`] and [`Runner::back`] move it. Front ends read the page's [text](Runner::text), the
-//! [facts](Runner::facts) for the diagram, and the [animation](Runner::animated_part) from it.
+//! [facts](Runner::facts) for the diagram, and the [animation](Runner::animation_range) from it.
 //!
-//! The whole lesson is played in advance ([`Playthrough`]), so a page is a checkpoint and moving is fast. In their
+//! The whole lesson is played in advance ([`Playthrough`]), so a page is a played state and moving is fast. In their
 //! [turn](Page::Exercise), learners get their own run, which starts from the lesson's current state. It stays as they left
 //! it, while the lesson continues from its own run.
 //!
 //! This file holds the runner's state and moves between the pages. The submodules add the other methods of [`Runner`],
 //! one topic each. Key handling, animation playback and selection belong to the front end.
 
-use super::course::Next;
+use super::course::NextInCourse;
 use super::explore::SearchNumbers;
 use super::format::{Lesson, Task, TaskKind};
-use super::playthrough::{Checkpoint, PlayedTask, Playthrough, TaskAttempt};
+use super::playthrough::{PlayedState, PlayedTask, Playthrough, TaskAttempt};
 use super::record::{LearnerAnswer, LessonRecord};
 use super::{file::LessonProblem, library, markup};
-use crate::diagram::board::sizes::Reserve;
+use crate::diagram::board::sizes::ReservedRows;
 use crate::explain::step::StepDescription;
 use crate::i18n::Language;
 use crate::model::{Facts, UiText};
@@ -58,7 +58,7 @@ pub(crate) use board::RunView;
 #[cfg(feature = "screen")]
 pub(crate) use bookmark::Bookmark;
 #[cfg(feature = "screen")]
-pub(crate) use kept_moves::KeptMoves;
+pub(crate) use kept_moves::SavedExerciseMoves;
 pub use layout::PageLayout;
 pub(super) use layout::overflow::TextMeasurer;
 #[cfg(feature = "screen")]
@@ -91,7 +91,7 @@ pub struct LessonPosition {
     /// The index of the current task. At the end, that of the last task.
     pub task: usize,
     /// The number of tasks, including the goal.
-    pub tasks: usize,
+    pub task_count: usize,
     /// The current page.
     pub page: Page,
 }
@@ -121,7 +121,7 @@ struct TaskProgress {
     /// The moves of the exercise that were played as [`phases`], by their indexes.
     phases: Vec<Range<u64>>,
     /// The moves that each start from the beginning has taken back, the latest last.
-    rewound: Vec<kept_moves::KeptMoves>,
+    rewound: Vec<kept_moves::SavedExerciseMoves>,
     /// Whether the learner has asked to see the solution of the exercise.
     shows_solution: bool,
     /// The last step, if the task [replays](replay) the learner's moves.
@@ -138,16 +138,16 @@ pub struct Runner {
     /// The language of the texts. Can be changed at any time.
     pub language: Language,
     /// Looks up the key for an action, for `key("…")` placeholders.
-    pub keys: fn(&str) -> Option<String>,
+    pub key_of_action: fn(&str) -> Option<String>,
     /// What follows the lesson.
-    pub(crate) next: Option<Next>,
+    pub(crate) next_in_course: Option<NextInCourse>,
     playthrough: Playthrough,
     task_index: usize,
     page: Page,
     exam_place: exam::ExamPlace,
     /// Whether the lesson is played on a screen, and not printed. Moves are then made with keys, and the [`verdict`] on
     /// an answer shares the page of the question's last beat.
-    pub(crate) is_on_screen: bool,
+    pub(crate) is_in_tui: bool,
     /// The progress in each task.
     progress: Vec<TaskProgress>,
     /// The part of the progress that is saved.
@@ -159,9 +159,9 @@ pub struct Runner {
     /// Whether this runner belongs to a [`TextMeasurer`], and gives each page its longest possible text.
     is_measuring_layout: bool,
     /// The room that the boards of all tasks keep. It is measured for the first layout.
-    reserve: OnceLock<Reserve>,
+    reserve: OnceLock<ReservedRows>,
     /// The division of the screen, with the size and the language that it is for.
-    frame: Option<((u16, u16), Language, layout::frame::Frame)>,
+    frame: Option<((u16, u16), Language, layout::frame::ScreenDivision)>,
 }
 
 impl Runner {
@@ -185,13 +185,13 @@ impl Runner {
     ) -> Runner {
         let mut runner = Runner {
             language,
-            keys: markup::key,
-            next: library::after(lesson.id.get_ref()).map(Next::Lesson),
+            key_of_action: markup::key_of_action,
+            next_in_course: library::next_lesson(lesson.id.get_ref()).map(NextInCourse::Lesson),
             playthrough,
             task_index: 0,
             page: Page::Text,
             exam_place: exam::ExamPlace::OnPath,
-            is_on_screen: false,
+            is_in_tui: false,
             progress: lesson.tasks.iter().map(|_| TaskProgress::default()).collect(),
             record: LessonRecord::default(),
             searches: BTreeMap::new(),
@@ -218,7 +218,7 @@ impl Runner {
 
     /// The current position.
     pub fn position(&self) -> LessonPosition {
-        LessonPosition { task: self.task_index, tasks: self.lesson.tasks.len(), page: self.page }
+        LessonPosition { task: self.task_index, task_count: self.lesson.tasks.len(), page: self.page }
     }
 
     /// The current task.
@@ -226,14 +226,14 @@ impl Runner {
         &self.lesson.tasks[self.task_index]
     }
 
-    /// The checkpoints of the current task.
+    /// The played states of the current task.
     fn played(&self) -> &PlayedTask {
         &self.playthrough.played_tasks[self.task_index]
     }
 
     /// The facts at the start of the current task.
     fn initial_facts(&self) -> &Arc<Facts> {
-        &self.played().begin.facts
+        &self.played().start_state.facts
     }
 
     fn progress(&self) -> &TaskProgress {
@@ -245,11 +245,11 @@ impl Runner {
     }
 
     /// The current state of the lesson's own run.
-    pub fn checkpoint(&self) -> &Checkpoint {
+    pub fn played_state(&self) -> &PlayedState {
         match self.page {
-            Page::Text | Page::Exercise => &self.played().begin,
+            Page::Text | Page::Exercise => &self.played().start_state,
             Page::Animation(beat) => &self.played().after_beats[beat],
-            Page::Answer | Page::Exam | Page::End => self.played().end(),
+            Page::Answer | Page::Exam | Page::End => self.played().end_state(),
         }
     }
 
@@ -263,7 +263,7 @@ impl Runner {
     }
 
     /// The index of the selected option.
-    pub fn chosen(&self) -> Option<usize> {
+    pub fn chosen_option(&self) -> Option<usize> {
         self.progress().chosen
     }
 
@@ -275,7 +275,7 @@ impl Runner {
     /// Goes to the next beat, page or task, or returns why that is not possible yet.
     pub fn advance(&mut self) -> Result<(), UiText> {
         if self.page == Page::Text && self.task().kind == TaskKind::Predict {
-            let chosen = self.chosen().ok_or_else(|| UiText::plain("lesson.choose-first"))?;
+            let chosen = self.chosen_option().ok_or_else(|| UiText::plain("lesson.choose-first"))?;
             self.record_answer(chosen);
         }
         self.go_to_next_page()
@@ -294,7 +294,7 @@ impl Runner {
     }
 
     /// Like [`Runner::advance`], but without requiring or recording an answer, for a teacher who presents the lesson.
-    pub fn skip(&mut self) -> Result<(), UiText> {
+    pub fn advance_without_answer(&mut self) -> Result<(), UiText> {
         if !self.has_recorded_answer() {
             self.progress_mut().chosen = None;
         }
@@ -306,13 +306,13 @@ impl Runner {
         let task = self.task();
         let mut pages = Vec::new();
         match task.kind {
-            TaskKind::Act => pages.push(Page::Exercise),
+            TaskKind::Exercise => pages.push(Page::Exercise),
             // Without an introduction, the task begins with its first beat.
             TaskKind::Read if task.text.is_empty() && !task.beats.is_empty() => {}
             TaskKind::Read | TaskKind::Predict => pages.push(Page::Text),
         }
 
-        if task.kind != TaskKind::Act || self.progress().shows_solution {
+        if task.kind != TaskKind::Exercise || self.progress().shows_solution {
             pages.extend((0..task.beats.len()).map(Page::Animation));
         }
         let has_result = task.kind == TaskKind::Predict || !task.conclusion.is_empty();
@@ -416,8 +416,8 @@ impl Runner {
     fn page_to_return_to(&self) -> Page {
         let is_done = match self.task().kind {
             TaskKind::Read => true,
-            TaskKind::Predict => self.chosen().is_some(),
-            TaskKind::Act => self.progress().shows_solution || self.is_solved(),
+            TaskKind::Predict => self.chosen_option().is_some(),
+            TaskKind::Exercise => self.progress().shows_solution || self.is_solved(),
         };
         let pages = self.pages();
         if is_done { pages[pages.len() - 1] } else { pages[0] }
@@ -425,7 +425,7 @@ impl Runner {
 
     /// Whether the learner's own run has reached the conditions of the exercise.
     fn is_solved(&self) -> bool {
-        self.learner_run().is_some_and(|turn| turn.attempt.reached.is_some())
+        self.learner_run().is_some_and(|turn| turn.attempt.solved_after_events.is_some())
     }
 
     /// Starts a task, or returns to it as it was left.
@@ -442,7 +442,7 @@ impl Runner {
 
     /// A run for the learner, at the start of the task with this index.
     fn new_turn(&self, task: usize) -> LearnerRun {
-        let run = self.playthrough.run.copy_until(self.playthrough.played_tasks[task].begin.moment);
+        let run = self.playthrough.run.copy_until(self.playthrough.played_tasks[task].start_state.moment);
         let attempt = TaskAttempt::at_task(&self.lesson, task, &run);
         LearnerRun { run, attempt }
     }

@@ -27,41 +27,56 @@ pub enum TextRole {
     /// An explanation.
     Explanation,
     /// Earlier text.
-    Earlier,
+    EarlierText,
     /// The conclusion.
     Conclusion,
-    /// An option of an open question, and whether it is selected.
-    OpenOption(bool),
-    /// The learner's answer, and whether it is correct.
-    Answer(bool),
+    /// An option of an open question.
+    OpenOption {
+        /// Whether it is selected.
+        is_selected: bool,
+    },
+    /// The learner's answer.
+    Answer {
+        /// Whether it is correct.
+        is_correct: bool,
+    },
     /// The right answer, if the learner gave another one.
-    Right,
+    CorrectOption,
     /// Any other option, after the learner has answered.
     OtherOption,
-    /// A condition to reach, and whether it holds.
-    Condition(bool),
+    /// A condition to reach.
+    Condition {
+        /// Whether it holds.
+        is_met: bool,
+    },
     /// A hint.
     Hint,
-    /// A deliverable message, and whether it is selected.
-    Message(bool),
+    /// A deliverable message.
+    Message {
+        /// Whether it is selected.
+        is_selected: bool,
+    },
     /// In a lost exercise, a condition that held at the start and no longer does.
-    BrokenCondition,
+    ConditionNoLongerMet,
     /// In a list of rules, the one that the lesson has added.
     NewRule,
 }
 
 impl TextRole {
     /// Whether the item is an option, which is drawn on a background of its own after its key.
-    pub fn is_block(self) -> bool {
+    pub fn has_own_background(self) -> bool {
         matches!(
             self,
-            TextRole::OpenOption(_) | TextRole::Answer(_) | TextRole::Right | TextRole::OtherOption
+            TextRole::OpenOption { .. }
+                | TextRole::Answer { .. }
+                | TextRole::CorrectOption
+                | TextRole::OtherOption
         )
     }
 
     /// Whether the item is an answer to choose from.
     pub(super) fn is_option(self) -> bool {
-        self.is_block()
+        self.has_own_background()
     }
 }
 
@@ -71,17 +86,20 @@ pub enum Click {
     /// Nothing.
     None,
     /// Chooses the option with this index.
-    Option(usize),
-    /// Chooses the message with this id.
-    Message(u64),
+    ChooseOption(usize),
+    /// Chooses a message.
+    ChooseMessage {
+        /// The id of the message.
+        id: u64,
+    },
     /// Opens the next lesson.
-    Next,
+    NextLesson,
     /// Leaves the lesson.
-    Leave,
+    LeaveLesson,
     /// Opens the exam question.
-    Exam,
+    OpenExam,
     /// Opens the lesson that the item names.
-    Lesson,
+    OpenNamedLesson,
 }
 
 /// One item of a page, before wrapping.
@@ -109,12 +127,12 @@ impl SheetItem {
     }
 
     /// An item of unstyled text that begins with the mark of its tone.
-    pub(crate) fn marked(tone: TextRole, words: impl Into<String>) -> SheetItem {
-        SheetItem::plain(tone, words).keyed("-", Click::None)
+    pub(crate) fn with_role_marker(tone: TextRole, words: impl Into<String>) -> SheetItem {
+        SheetItem::plain(tone, words).with_key("-", Click::None)
     }
 
     /// Sets the item's key and click action.
-    pub fn keyed(self, key: impl Into<String>, click: Click) -> SheetItem {
+    pub fn with_key(self, key: impl Into<String>, click: Click) -> SheetItem {
         SheetItem { key: key.into(), click, ..self }
     }
 }
@@ -125,9 +143,9 @@ pub struct SheetRow {
     /// The role of its item.
     pub role: TextRole,
     /// The item's key or marker on its first row; otherwise empty.
-    pub key: String,
+    pub key_or_marker: String,
     /// The indentation of the text, in columns.
-    pub inset: usize,
+    pub indent: usize,
     /// The styled text.
     pub spans: Vec<(String, Style)>,
     /// What a click on it does.
@@ -135,8 +153,8 @@ pub struct SheetRow {
 }
 
 impl SheetRow {
-    fn empty(tone: TextRole, inset: usize, click: Click) -> SheetRow {
-        SheetRow { role: tone, key: String::new(), inset, spans: Vec::new(), click }
+    fn empty(tone: TextRole, indent: usize, click: Click) -> SheetRow {
+        SheetRow { role: tone, key_or_marker: String::new(), indent, spans: Vec::new(), click }
     }
 }
 
@@ -151,9 +169,9 @@ pub enum Compactness {
     /// No empty rows.
     NoEmptyRows,
     /// Also no gray text.
-    Brief,
+    NoDimText,
     /// Also no answers that are neither the learner's nor right.
-    Bare,
+    NoOtherOptions,
 }
 
 impl Compactness {
@@ -186,8 +204,8 @@ pub fn lay_out(items: &[SheetItem], columns: usize, compactness: Compactness, ro
 
 fn is_visible(item: &SheetItem, compactness: Compactness) -> bool {
     match item.role {
-        TextRole::Earlier => compactness < Compactness::Brief,
-        TextRole::OtherOption => compactness < Compactness::Bare,
+        TextRole::EarlierText => compactness < Compactness::NoDimText,
+        TextRole::OtherOption => compactness < Compactness::NoOtherOptions,
         _ => !item.blocks.is_empty(),
     }
 }
@@ -220,22 +238,23 @@ fn has_gap_between(previous: TextRole, next: TextRole, compactness: Compactness)
             !are_same_kind || next.is_option() || matches!(next, TextRole::Important | TextRole::Explanation)
         }
         Compactness::FewEmptyRows => !are_same_kind,
-        Compactness::NoEmptyRows | Compactness::Brief | Compactness::Bare => false,
+        Compactness::NoEmptyRows | Compactness::NoDimText | Compactness::NoOtherOptions => false,
     }
 }
 
 /// The columns to the left of an item's text, which hold its key or its marker. All options are aligned.
 fn inset_of(item: &SheetItem, option_key_width: usize) -> usize {
     match item.role {
-        TextRole::OpenOption(_) | TextRole::Answer(_) | TextRole::Right | TextRole::OtherOption => {
-            option_key_width + KEY_PADDING
-        }
-        TextRole::Message(_) => width(&item.key) + KEY_PADDING,
+        TextRole::OpenOption { .. }
+        | TextRole::Answer { .. }
+        | TextRole::CorrectOption
+        | TextRole::OtherOption => option_key_width + KEY_PADDING,
+        TextRole::Message { .. } => width(&item.key) + KEY_PADDING,
         TextRole::Conclusion => CONCLUSION_INSET,
-        TextRole::Condition(_) | TextRole::BrokenCondition | TextRole::NewRule | TextRole::Hint => {
+        TextRole::Condition { .. } | TextRole::ConditionNoLongerMet | TextRole::NewRule | TextRole::Hint => {
             MARKER_INSET
         }
-        TextRole::Important | TextRole::Explanation | TextRole::Earlier => 0,
+        TextRole::Important | TextRole::Explanation | TextRole::EarlierText => 0,
     }
 }
 
@@ -244,13 +263,13 @@ fn push_item(
     rows: &mut Vec<SheetRow>,
     item: &SheetItem,
     text_columns: usize,
-    inset: usize,
+    indent: usize,
     compactness: Compactness,
 ) {
     let blocks = timeline::stretched(&item.blocks, text_columns);
     let Some(column_widths) = table::column_widths(&blocks, text_columns) else {
         let as_list = SheetItem { blocks: table::as_list(&blocks), ..item.clone() };
-        push_item(rows, &as_list, text_columns, inset, compactness);
+        push_item(rows, &as_list, text_columns, indent, compactness);
         return;
     };
 
@@ -258,7 +277,7 @@ fn push_item(
     let mut key = item.key.clone();
     for (index, block) in blocks.iter().enumerate() {
         if index > 0 && compactness.has_empty_rows() && begins_paragraph(block, &blocks[index - 1]) {
-            rows.push(SheetRow::empty(tone, inset, click));
+            rows.push(SheetRow::empty(tone, indent, click));
         }
 
         let lines = if block.is_table_row() {
@@ -268,7 +287,7 @@ fn push_item(
         };
         for spans in lines {
             // Only the first row has the key.
-            rows.push(SheetRow { role: tone, key: std::mem::take(&mut key), inset, spans, click });
+            rows.push(SheetRow { role: tone, key_or_marker: std::mem::take(&mut key), indent, spans, click });
         }
     }
 }

@@ -10,7 +10,7 @@ use super::format::{Lesson, Task};
 use crate::model::Event;
 use crate::sim::Simulation;
 use crate::sim::history::Moment;
-use finder::{Finder, Finding};
+use finder::{Finding, SolutionFinder};
 use std::sync::Arc;
 
 mod finder;
@@ -38,7 +38,7 @@ impl Exercise {
 /// What became of a learner's attempt.
 #[derive(Clone, Debug)]
 pub(crate) enum Assessment {
-    Open(WinningRun),
+    Winnable(WinningRun),
     Lost(Loss),
 }
 
@@ -47,9 +47,9 @@ pub(crate) struct WinningRun {
     /// The learner's moves, followed by those that lead to the goal.
     pub run: Vec<Event>,
     /// Whether the task offers all of the latter.
-    pub is_offered: bool,
+    pub uses_only_offered_moves: bool,
     /// Whether the author's solution, which the written hints describe, would win from here too.
-    pub can_follow_author: bool,
+    pub author_solution_still_wins: bool,
 }
 
 /// The point after which an attempt has no known way.
@@ -60,7 +60,7 @@ pub(crate) struct Loss {
     /// Whether it is established that the task's moves have no way. Otherwise a bounded search found none.
     pub is_proved: bool,
     /// Whether that is established at least after the learner's last move.
-    pub is_final: bool,
+    pub is_proved_after_last_move: bool,
     /// Whether a way with other keys than the task's clears a move of blame.
     counts_all_keys: bool,
     /// A run that begins with those moves, and has no way from there to its end. It is empty until the earlier moves
@@ -73,7 +73,7 @@ impl Loss {
         Loss { counts_all_keys, ..self }
     }
 
-    pub fn is_located(&self) -> bool {
+    pub fn is_losing_move_known(&self) -> bool {
         !self.examined.is_empty()
     }
 }
@@ -86,12 +86,12 @@ pub(crate) async fn assess(
     known_solution: Vec<Event>,
     earlier_loss: Option<Loss>,
 ) -> Assessment {
-    let finder = Finder::new(&exercise, &known_solution);
+    let finder = SolutionFinder::new(&exercise, &known_solution);
     let is_impossible = match finder.find(&path).await {
         Finding::Way(way) => {
-            return Assessment::Open(WinningRun {
-                is_offered: finder.offers(&way),
-                can_follow_author: finder.can_follow_author(&path).await,
+            return Assessment::Winnable(WinningRun {
+                uses_only_offered_moves: finder.uses_only_offered_moves(&way),
+                author_solution_still_wins: finder.author_solution_still_wins(&path).await,
                 run: [events_of(&path), way].concat(),
             });
         }
@@ -102,14 +102,15 @@ pub(crate) async fn assess(
         return Assessment::Lost(Loss {
             moves: events_of(&path),
             is_proved: is_impossible,
-            is_final: is_impossible,
+            is_proved_after_last_move: is_impossible,
             counts_all_keys: false,
             examined: Vec::new(),
         });
     };
 
     // Moves that were not assessed one by one may have made up for the earlier loss, and then lost again.
-    let loss = Loss { is_proved: loss.is_proved && is_impossible, is_final: is_impossible, ..loss };
+    let loss =
+        Loss { is_proved: loss.is_proved && is_impossible, is_proved_after_last_move: is_impossible, ..loss };
     find_losing_move(exercise.clone(), path, known_solution.clone(), loss).await
 }
 
@@ -124,20 +125,21 @@ pub(crate) async fn find_losing_move(
     known_solution: Vec<Event>,
     loss: Loss,
 ) -> Assessment {
-    let finder = Finder::new(&exercise, &known_solution);
+    let finder = SolutionFinder::new(&exercise, &known_solution);
     let examined = events_of(&path);
     let shared_with =
         |run: &[Event]| examined.iter().zip(run).take_while(|(own, other)| own == other).count();
 
     // There is a way after `open_moves` moves, and none after `lost_moves` or more.
     let shared_moves = shared_with(&known_solution);
-    let is_known_open = loss.counts_all_keys || finder.offers(&known_solution[shared_moves..]);
+    let is_known_open =
+        loss.counts_all_keys || finder.uses_only_offered_moves(&known_solution[shared_moves..]);
     let open_moves = if is_known_open { shared_moves } else { 0 };
     let mut lost_moves = path.len();
     let mut is_proved = loss.is_proved;
 
     while lost_moves > open_moves + 1 {
-        if loss.is_located() && lost_moves <= shared_with(&loss.examined) + 1 {
+        if loss.is_losing_move_known() && lost_moves <= shared_with(&loss.examined) + 1 {
             lost_moves = loss.moves.len();
             break;
         }

@@ -23,11 +23,11 @@ impl<T> Default for Translated<T> {
 impl<T> Translated<T> {
     /// The value in this language, falling back to the first one. `None` if there is no value at all.
     pub fn get(&self, language: Language) -> Option<&T> {
-        self.own(language).or_else(|| self.0.first().map(|(_, value)| value))
+        self.get_without_fallback(language).or_else(|| self.0.first().map(|(_, value)| value))
     }
 
     /// The value in this language, without a fallback.
-    pub fn own(&self, language: Language) -> Option<&T> {
+    pub fn get_without_fallback(&self, language: Language) -> Option<&T> {
         // A lesson has one text for all levels of detail.
         let language = language.base();
         self.all().find(|(known, _)| *known == language).map(|(_, value)| value)
@@ -47,7 +47,7 @@ impl<T> Translated<T> {
 impl Translated<Prose> {
     /// Whether the text refers to the claim with this id, in any language.
     pub(super) fn cites_claim(&self, id: &str) -> bool {
-        self.all().any(|(_, prose)| prose.text.claims(id))
+        self.all().any(|(_, prose)| prose.text.refers_to_claim(id))
     }
 }
 

@@ -18,7 +18,7 @@ impl LessonRecord {
     /// lesson.
     pub(super) fn note_tasks(&mut self, lesson: &Lesson) {
         for (question, answer) in &mut self.answers {
-            answer.guess = Some(lesson.is_guess(question));
+            answer.was_unscored_guess = Some(lesson.is_unscored_guess(question));
         }
 
         let is_incident = lesson.file.released_names.get().is_some();
@@ -27,37 +27,38 @@ impl LessonRecord {
         }
 
         let ids: Vec<&str> = lesson.tasks.iter().map(|task| task.id.get_ref().as_str()).collect();
-        self.others.insert(TASK_ORDER.into(), ids.into());
-        self.note_hashes(lesson);
+        self.other_keys.insert(TASK_ORDER.into(), ids.into());
+        self.record_task_hashes(lesson);
     }
 
-    pub(crate) fn note_hashes(&mut self, lesson: &Lesson) {
+    pub(crate) fn record_task_hashes(&mut self, lesson: &Lesson) {
         let hashes = task_hashes(lesson);
         if !hashes.is_empty() {
-            self.others.insert(TASK_HASHES.into(), hashes.into());
+            self.other_keys.insert(TASK_HASHES.into(), hashes.into());
         }
     }
 
     /// The ids of the tasks in order, as of the learner's last visit.
     pub(crate) fn task_order(&self) -> Option<Vec<&str>> {
-        self.list(TASK_ORDER)
+        self.id_list(TASK_ORDER)
     }
 
     /// Takes over the order of the tasks from the record of a later visit, if that has one.
     pub(crate) fn update_task_order(&mut self, visit: &LessonRecord) {
-        if let Some(order) = visit.others.get(TASK_ORDER) {
-            self.others.insert(TASK_ORDER.into(), order.clone());
+        if let Some(order) = visit.other_keys.get(TASK_ORDER) {
+            self.other_keys.insert(TASK_ORDER.into(), order.clone());
         }
     }
 
     /// The number of tasks that have a hash; `None` without hashes.
-    pub(crate) fn hash_count(&self) -> Option<usize> {
-        Some(self.others.get(TASK_HASHES)?.as_table()?.len())
+    pub(crate) fn task_hash_count(&self) -> Option<usize> {
+        Some(self.other_keys.get(TASK_HASHES)?.as_table()?.len())
     }
 
     /// Whether the learner has seen a task with this id and this text.
-    pub(crate) fn has_text_of(&self, task: &Task) -> bool {
-        let stored = self.others.get(TASK_HASHES).and_then(|hashes| hashes.get(task.id.get_ref())?.as_str());
+    pub(crate) fn has_seen_same_text(&self, task: &Task) -> bool {
+        let stored =
+            self.other_keys.get(TASK_HASHES).and_then(|hashes| hashes.get(task.id.get_ref())?.as_str());
         // A translation may have put another language first.
         task.text.all().any(|(_, text)| stored == Some(&hash(text.source.get_ref())))
     }

@@ -29,10 +29,11 @@ pub(crate) struct Incident {
     /// The id of the lesson to take first.
     needs: String,
     /// What follows the name in the key of its stored record.
-    pub record: String,
+    #[serde(rename = "record")]
+    pub record_suffix: String,
     /// The ids of its answers in the order of the screen, if that is not the script's.
-    #[serde(default)]
-    pub options: Vec<String>,
+    #[serde(rename = "options", default)]
+    pub answer_order: Vec<String>,
 }
 
 impl Incident {
@@ -80,7 +81,7 @@ fn tracks() -> &'static Tracks {
 }
 
 /// The short track, for an exam or an interview.
-pub(crate) fn short() -> impl Iterator<Item = TrackStep> {
+pub(crate) fn exam_track() -> impl Iterator<Item = TrackStep> {
     tracks().exam.iter().filter_map(|step| match step.strip_prefix("practice ") {
         Some(protocol) => Some(TrackStep::Practice(protocol)),
         None => card(step).map(TrackStep::Lesson),
@@ -88,9 +89,9 @@ pub(crate) fn short() -> impl Iterator<Item = TrackStep> {
 }
 
 /// The lesson that follows this one on the short track.
-pub(crate) fn after(id: &str) -> Option<&'static LessonCard> {
+pub(crate) fn next_on_exam_track(id: &str) -> Option<&'static LessonCard> {
     let lessons =
-        short().filter_map(|step| if let TrackStep::Lesson(card) = step { Some(card) } else { None });
+        exam_track().filter_map(|step| if let TrackStep::Lesson(card) = step { Some(card) } else { None });
     lessons.skip_while(|card| card.id != id).nth(1)
 }
 
@@ -105,7 +106,7 @@ pub(crate) fn outage(name: &str) -> Option<&'static Incident> {
 }
 
 /// All answers of the lessons, by subject.
-pub(crate) fn answers() -> &'static [ExamAnswer] {
+pub(crate) fn model_answers() -> &'static [ExamAnswer] {
     static ANSWERS: OnceLock<Vec<ExamAnswer>> = OnceLock::new();
     ANSWERS.get_or_init(|| {
         let mut answers = Vec::new();
@@ -134,10 +135,10 @@ mod tests {
         named.sort_unstable();
         all.sort_unstable();
         assert_eq!(named, all);
-        assert_eq!(answers().len(), all.len(), "each has an answer");
+        assert_eq!(model_answers().len(), all.len(), "each has an answer");
 
         let (lessons, practice): (Vec<TrackStep>, Vec<TrackStep>) =
-            short().partition(|step| matches!(step, TrackStep::Lesson(_)));
+            exam_track().partition(|step| matches!(step, TrackStep::Lesson(_)));
         assert_eq!((lessons.len(), lessons.len() + practice.len()), (14, tracks().exam.len()));
         assert!(lessons.iter().all(
             |step| matches!(step, TrackStep::Lesson(card) if !card.topic(Default::default()).is_empty())

@@ -1,13 +1,13 @@
 //! A case: the state of a run just before an event at the learner's node, and a question about what the node does.
 //!
 //! A case practices one rule, and has a *trap*: a common mistake that it invites. Its *setting* is the kind of cluster,
-//! which supplies everything that depends on the protocol. Its *givens* are the table of what the node knows.
+//! which supplies everything that depends on the protocol. Its *given state* is the table of what the node knows.
 //!
 //! This file has the texts of a case. The consequences of its answers are in [`wrong_answer`](super::wrong_answer).
 
-use super::givens::Givens;
-use super::questions::{AnswerEffect, ClusterKind, Objective, PossibleAnswer, PracticeRule};
-use super::random_runs::Candidate;
+use super::given_state::GivenState;
+use super::questions::{AnswerEffect, ClusterKind, MessagePurpose, PossibleAnswer, PracticeRule};
+use super::random_runs::CandidateCase;
 use super::rng::{Rng, shuffle};
 use super::view::NodeView;
 use crate::i18n::{Language, MessageCatalog};
@@ -21,16 +21,16 @@ use std::sync::Arc;
 ///
 /// To display it, draw the sender above the learner's node, with the
 /// [content](PracticeCase::message_text) of the message between them. Then show the [earlier messages](PracticeCase::earlier_messages),
-/// the [question](PracticeCase::question_text) and the [answers](PracticeCase::answers). [`PracticeCase::answer`]
-/// returns the consequence of an answer.
+/// the [question](PracticeCase::question_text) and the [answers](PracticeCase::answers).
+/// [`PracticeCase::consequence_of_answer`] returns the consequence of an answer.
 #[derive(Debug)]
 pub struct PracticeCase {
     session: Session,
-    candidate: Candidate,
+    candidate: CandidateCase,
     /// The indexes of the answers in the table, in the order shown.
     answer_order: Vec<usize>,
     /// The learner's node before the event.
-    me: NodeFacts,
+    learner_node: NodeFacts,
     message: Option<Arc<dyn AnyEnvelope>>,
     /// The step that the correct protocol takes.
     step: Step,
@@ -38,7 +38,7 @@ pub struct PracticeCase {
 
 impl PracticeCase {
     /// Replays the run of a candidate up to its event.
-    pub(crate) fn new(candidate: Candidate) -> Result<PracticeCase, Diagnostic> {
+    pub(crate) fn new(candidate: CandidateCase) -> Result<PracticeCase, Diagnostic> {
         let mut session = Session::new(candidate.setup.clone())?;
         for event in &candidate.earlier_events {
             session.apply(event, &mut |_| {}).map_err(Diagnostic::new)?;
@@ -48,7 +48,7 @@ impl PracticeCase {
         let step = after.apply(&candidate.event, after.time()).map_err(Diagnostic::new)?;
 
         Ok(PracticeCase {
-            me: session.cluster().node(candidate.me),
+            learner_node: session.cluster().node(candidate.learner_node),
             message: step.message.clone(),
             answer_order: shuffled_answers(&candidate),
             session,
@@ -61,22 +61,28 @@ impl PracticeCase {
     pub(super) fn follow_up(&self) -> Option<PracticeCase> {
         let view = self.view();
         let current = self.candidate.question;
-        let questions = self.setting().questions;
+        let questions = self.cluster_kind().questions;
         let position = questions.iter().position(|question| question.name == current.name)?;
 
         for question in &questions[position + 1..] {
-            if !question.applies(current.about, &view) {
+            if !question.applies(current.event_kind, &view) {
                 continue;
             }
-            let Some(right) = question.right_answer(&view) else { continue };
-            let Some(trap) = question.set_traps(&view, right).next() else { continue };
-            return PracticeCase::new(Candidate { question, trap, right, ..self.candidate.clone() }).ok();
+            let Some(correct_index) = question.right_answer(&view) else { continue };
+            let Some(trap) = question.active_traps(&view, correct_index).next() else { continue };
+            return PracticeCase::new(CandidateCase {
+                question,
+                trap,
+                correct_index,
+                ..self.candidate.clone()
+            })
+            .ok();
         }
         None
     }
 
     /// The run up to the case.
-    pub fn session(&self) -> &Session {
+    pub fn run_before(&self) -> &Session {
         &self.session
     }
 
@@ -86,8 +92,8 @@ impl PracticeCase {
     }
 
     /// The node that the learner plays.
-    pub fn me(&self) -> NodeId {
-        self.me.id
+    pub fn learner_node(&self) -> NodeId {
+        self.learner_node.id
     }
 
     /// The message that arrives. `None` for requests and timers.
@@ -97,11 +103,11 @@ impl PracticeCase {
 
     /// The rule that the case is about.
     pub fn rule(&self) -> PracticeRule {
-        PracticeRule { name: self.candidate.trap.rule, protocol: self.candidate.setting.protocol }
+        PracticeRule { name: self.candidate.trap.rule, protocol: self.candidate.cluster_kind.protocol }
     }
 
     /// The name of the mistake that the case invites. [`PracticeCase::takeaway`] explains it.
-    pub fn trap(&self) -> &'static str {
+    pub fn trap_name(&self) -> &'static str {
         self.candidate.trap.name
     }
 
@@ -127,7 +133,7 @@ impl PracticeCase {
         }
 
         // A message about index 0 has its own sentence, because there is no such entry.
-        let arguments = (self.setting().text_arguments)(&self.view());
+        let arguments = (self.cluster_kind().text_arguments)(&self.view());
         let is_about_index_zero = arguments.contains(&("first", Datum::Flag(true)));
         if is_about_index_zero {
             key.push_str("-first");
@@ -138,39 +144,39 @@ impl PracticeCase {
     /// Earlier messages and other facts, if they matter for the answer.
     pub fn earlier_messages(&self) -> Option<UiText> {
         let view = self.view();
-        let fact = self.candidate.question.extra_facts.iter().find(|fact| (fact.when)(&view))?;
+        let fact = self.candidate.question.extra_facts.iter().find(|fact| (fact.applies_when)(&view))?;
         Some(self.ui_text(fact.name))
     }
 
     /// Who the learner is, and who sends the message.
     pub(crate) fn intro(&self) -> UiText {
         let key = if self.message.is_some() { "practice.you" } else { "practice.you-asked" };
-        UiText::plain(key).with("node", self.me()).with("from", self.view().sender())
+        UiText::plain(key).with("node", self.learner_node()).with("from", self.view().sender())
     }
 
     /// The table with the sender above the learner's node.
-    pub(crate) fn givens(&self) -> Givens {
+    pub(crate) fn given_state(&self) -> GivenState {
         let view = self.view();
-        let mut givens = Givens::default();
-        (self.setting().fill_givens)(&view, &mut givens);
+        let mut given_state = GivenState::default();
+        (self.cluster_kind().fill_given_state)(&view, &mut given_state);
 
         // The sender gets a row only if the message reveals something about it.
         if let Some(sender) = view.sender()
-            && givens.has_cells_of(sender)
+            && given_state.has_cells_of(sender)
         {
-            givens.add_row(sender);
-            givens.legend.push(UiText::plain("practice.table.sender").with("from", sender));
+            given_state.add_row(sender);
+            given_state.legend.push(UiText::plain("practice.table.sender").with("from", sender));
         }
-        givens.add_row(self.me());
-        givens
+        given_state.add_row(self.learner_node());
+        given_state
     }
 
     /// The node's persistent state after the right step, as one line.
     pub(crate) fn persistent_state_after(&self, catalog: &MessageCatalog) -> String {
-        let me = self.step.before_and_after.as_ref().map_or(&self.me, |(_, after)| after);
-        let mut givens = Givens { only_persistent: true, ..Givens::default() };
-        (self.setting().fill_givens)(&NodeView { me, ..self.view() }, &mut givens);
-        givens.line(self.me(), catalog)
+        let node = self.step.before_and_after.as_ref().map_or(&self.learner_node, |(_, after)| after);
+        let mut given_state = GivenState { only_persistent: true, ..GivenState::default() };
+        (self.cluster_kind().fill_given_state)(&NodeView { node, ..self.view() }, &mut given_state);
+        given_state.line(self.learner_node(), catalog)
     }
 
     /// The question, such as “What do you answer?”
@@ -188,11 +194,11 @@ impl PracticeCase {
 
     /// The index of the right answer.
     pub fn correct_index(&self) -> usize {
-        self.answer_order.iter().position(|index| *index == self.candidate.right).unwrap_or_default()
+        self.answer_order.iter().position(|index| *index == self.candidate.correct_index).unwrap_or_default()
     }
 
     /// Why the answer is right, in a sentence or two, with the section of the paper.
-    pub fn why(&self, catalog: &MessageCatalog) -> String {
+    pub fn explanation(&self, catalog: &MessageCatalog) -> String {
         let right = self.right_answer();
         let reasons = &self.step.reasons;
 
@@ -211,7 +217,7 @@ impl PracticeCase {
         let mut sentences = Vec::new();
         for reason in reasons {
             if right.rules.is_empty() || reason.rule.is_among(right.rules) {
-                let sentence = catalog.reason(self.setting().protocol, reason);
+                let sentence = catalog.reason(self.cluster_kind().protocol, reason);
                 sentences.push(format!("{sentence} [{}]", rule_source(reason.rule, catalog)));
             }
         }
@@ -219,20 +225,20 @@ impl PracticeCase {
     }
 
     /// Two lines of a trace for other programs: the state of the node, and the right step.
-    pub fn trace(&self) -> [serde_json::Value; 2] {
+    pub fn trace_lines(&self) -> [serde_json::Value; 2] {
         crate::session::trace::single_step_trace(self.session.cluster(), &self.step)
     }
 
     /// The takeaway of the case, in one sentence.
     pub fn takeaway(&self) -> UiText {
-        UiText::plain(format!("practice.trap.{}", self.trap()))
+        UiText::plain(format!("practice.trap.{}", self.trap_name()))
     }
 
     /// The takeaway for a learner who chose the wrong answer with this index.
-    pub fn takeaway_after(&self, index: usize) -> UiText {
+    pub fn takeaway_for_wrong_answer(&self, index: usize) -> UiText {
         let right = self.right_answer().name;
         let wrong = self.answer_at(index).name;
-        let prefix = format!("practice.{}.keep-{}", self.setting().protocol, self.question_name());
+        let prefix = format!("practice.{}.keep-{}", self.cluster_kind().protocol, self.question_name());
 
         // The most specific sentence that the catalog has is used.
         for key in [format!("{prefix}-{right}-{wrong}"), format!("{prefix}-{wrong}")] {
@@ -243,16 +249,16 @@ impl PracticeCase {
         self.takeaway()
     }
 
-    pub(super) fn objective(&self) -> &'static Objective {
-        &self.candidate.question.objective
+    pub(super) fn objective(&self) -> &'static MessagePurpose {
+        &self.candidate.question.purpose
     }
 
     pub(super) fn question_name(&self) -> &'static str {
         self.candidate.question.name
     }
 
-    pub(crate) fn setting(&self) -> &'static ClusterKind {
-        self.candidate.setting
+    pub(crate) fn cluster_kind(&self) -> &'static ClusterKind {
+        self.candidate.cluster_kind
     }
 
     /// The answer that is shown at this index, or the last one if the index is too large.
@@ -268,9 +274,9 @@ impl PracticeCase {
     /// What the node does if it gives the answer with this index.
     pub(super) fn effect_of(&self, index: usize) -> AnswerEffect {
         if index == self.correct_index() {
-            AnswerEffect::Right
+            AnswerEffect::SameAsCorrect
         } else {
-            self.answer_at(index).effect_in(&self.view())
+            self.answer_at(index).effect_if_wrong_in(&self.view())
         }
     }
 
@@ -280,31 +286,36 @@ impl PracticeCase {
     }
 
     /// The text of this answer in another case of the same question.
-    pub fn answer_in(&self, other: &PracticeCase, index: usize) -> Option<UiText> {
-        self.answer_index_in(other, index).and_then(|index| other.answers().nth(index))
+    pub fn same_answer_in(&self, other: &PracticeCase, index: usize) -> Option<UiText> {
+        self.same_answer_index_in(other, index).and_then(|index| other.answers().nth(index))
     }
 
     /// The index of this answer in another case of the same question.
-    pub(crate) fn answer_index_in(&self, other: &PracticeCase, index: usize) -> Option<usize> {
+    pub(crate) fn same_answer_index_in(&self, other: &PracticeCase, index: usize) -> Option<usize> {
         other.index_of(self.answer_at(index).name)
     }
 
     pub(crate) fn view(&self) -> NodeView<'_> {
         let node_count = usize::from(self.session.setup().config.nodes);
-        NodeView { me: &self.me, event: self.event(), message: self.message.as_deref(), node_count }
+        NodeView {
+            node: &self.learner_node,
+            event: self.event(),
+            message: self.message.as_deref(),
+            node_count,
+        }
     }
 
     /// A catalog message with all values of this case as arguments.
     fn ui_text(&self, name: &str) -> UiText {
         let view = self.view();
-        let mut text = UiText::plain(format!("practice.{}.{name}", self.setting().protocol));
-        text.arguments = vec![("node", self.me.id.into())];
+        let mut text = UiText::plain(format!("practice.{}.{name}", self.cluster_kind().protocol));
+        text.arguments = vec![("node", self.learner_node.id.into())];
         if let Some(sender) = view.sender() {
             text.arguments.push(("from", sender.into()));
         }
 
         // The setting's arguments come first, because some are shorter forms of the message's fields.
-        text.arguments.extend((self.setting().text_arguments)(&view));
+        text.arguments.extend((self.cluster_kind().text_arguments)(&view));
         if let Some(message) = &self.message {
             text.arguments.extend(message.fields());
         }
@@ -313,7 +324,7 @@ impl PracticeCase {
 }
 
 /// Shuffles the answers. The order depends only on the run.
-fn shuffled_answers(candidate: &Candidate) -> Vec<usize> {
+fn shuffled_answers(candidate: &CandidateCase) -> Vec<usize> {
     let mut rng = Rng::new(candidate.setup.config.seed ^ candidate.earlier_events.len() as u64);
     let mut answer_order: Vec<usize> = (0..candidate.question.answers.len()).collect();
     shuffle(&mut rng, &mut answer_order);

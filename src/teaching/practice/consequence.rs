@@ -20,13 +20,13 @@ const MAX_SHOWN_EVENTS: usize = 60;
 #[derive(Debug)]
 pub enum Consequence {
     /// The answer is correct.
-    Right,
+    AnswerIsCorrect,
     /// A guarantee is violated.
     Harm(Box<ExampleRun>),
     /// Nothing is violated, but it takes longer.
     Slower(Box<ExampleRun>),
     /// The answer is wrong, but no run shows a consequence: it is harmless this time, or no injected bug acts like it.
-    /// [`elsewhere`](super::elsewhere) looks for a case in which the same mistake does harm.
+    /// [`other_case_with_harm`](super::other_case_with_harm) looks for a case in which the same mistake does harm.
     Harmless(Box<ExampleRun>),
 }
 
@@ -34,7 +34,7 @@ impl Consequence {
     /// The example run that shows the consequence, or `None` for a correct answer.
     pub fn example_run(&self) -> Option<&ExampleRun> {
         match self {
-            Consequence::Right => None,
+            Consequence::AnswerIsCorrect => None,
             Consequence::Harm(example) | Consequence::Slower(example) | Consequence::Harmless(example) => {
                 Some(example)
             }
@@ -48,7 +48,7 @@ pub struct ExampleRun {
     /// The run at its end. It can be played, saved and explained like any other.
     pub session: Session,
     /// The state just before the wrong answer.
-    pub begin: MomentId,
+    pub before_wrong_answer: MomentId,
     /// The sentences that explain the run. The last one is the most important.
     pub sentences: Vec<UiText>,
 }
@@ -57,13 +57,14 @@ impl ExampleRun {
     /// The animation of the run from the answer to the end.
     pub fn animation(&self, show: &Visibility) -> Animation {
         let history = self.session.history();
-        Animation::between(history, self.begin, history.cursor(), show)
+        Animation::between(history, self.before_wrong_answer, history.cursor(), show)
     }
 
     /// The number of events after the answer.
-    pub fn steps(&self) -> usize {
+    pub fn events_after_answer(&self) -> usize {
         let history = self.session.history();
-        let since_begin = history.path(history.cursor()).into_iter().filter(|id| *id > self.begin);
+        let since_begin =
+            history.path(history.cursor()).into_iter().filter(|id| *id > self.before_wrong_answer);
         let moments = since_begin.filter_map(|id| history.moment(id));
 
         // Neither the answer itself nor enabling or disabling a bug counts as a step.
@@ -74,14 +75,14 @@ impl ExampleRun {
 
     /// A run without any events.
     pub(super) fn start(setup: Setup) -> Result<ExampleRun, Diagnostic> {
-        Ok(ExampleRun { session: Session::new(setup)?, begin: 0, sentences: Vec::new() })
+        Ok(ExampleRun { session: Session::new(setup)?, before_wrong_answer: 0, sentences: Vec::new() })
     }
 
     /// The run of a case, up to just before the answer.
     pub(super) fn before_answer(case: &PracticeCase) -> ExampleRun {
-        let session = case.session().copy_until(case.session().history().cursor());
-        let begin = session.history().cursor();
-        ExampleRun { session, begin, sentences: Vec::new() }
+        let session = case.run_before().copy_until(case.run_before().history().cursor());
+        let before_wrong_answer = session.history().cursor();
+        ExampleRun { session, before_wrong_answer, sentences: Vec::new() }
     }
 
     /// Applies an event, and records violated guarantees. Returns `None` if the event is impossible.
@@ -98,11 +99,11 @@ impl ExampleRun {
 
     /// Makes the learner's node act out an answer with this effect. Returns `None` if that is impossible here.
     pub(super) fn answer(&mut self, case: &PracticeCase, effect: AnswerEffect) -> Option<()> {
-        let me = case.me();
+        let me = case.learner_node();
         let event = case.event().clone();
         match effect {
-            AnswerEffect::Right => self.act(&event),
-            AnswerEffect::Nothing => match event {
+            AnswerEffect::SameAsCorrect => self.act(&event),
+            AnswerEffect::IgnoresEvent => match event {
                 Event::Deliver(id) => self.act(&Event::Drop(id)),
                 _ => Some(()),
             },
@@ -111,9 +112,10 @@ impl ExampleRun {
                 self.act(&event)?;
                 self.act_with_bugs(bugs, &[Event::Crash(me), Event::Restart(me)])
             }
-            AnswerEffect::Described(_) => None,
+            AnswerEffect::OnlyDescribed(_) => None,
             AnswerEffect::NotPersisted => {
-                let restore_old_disk = self.session.history().restore_event(me, self.begin).ok()?;
+                let restore_old_disk =
+                    self.session.history().restore_event(me, self.before_wrong_answer).ok()?;
                 self.act_all(&[event, Event::Crash(me), restore_old_disk, Event::Restart(me)])
             }
         }

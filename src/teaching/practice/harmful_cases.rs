@@ -10,8 +10,8 @@
 
 use super::case::PracticeCase;
 use super::consequence::Consequence;
-use super::questions::{ClusterKind, SETTINGS};
-use super::random_runs::{Candidate, play};
+use super::questions::{CLUSTER_KINDS, ClusterKind};
+use super::random_runs::{CandidateCase, visit_candidate_cases};
 use super::wrong_answer::{MAX_STATES, can_harm};
 use crate::util::tasks::{block_on, yield_now};
 
@@ -24,35 +24,35 @@ const MAX_ATTEMPTS: u64 = 12;
 
 /// The consequences of a wrong answer.
 #[derive(Debug)]
-pub struct Aftermath {
+pub struct WrongAnswerOutcome {
     /// The consequence in the case itself.
-    pub here: Consequence,
+    pub in_this_case: Consequence,
     /// If that is not harm: another case in which the same mistake does harm, with its consequence.
-    pub elsewhere: Option<(PracticeCase, Consequence)>,
+    pub in_other_case: Option<(PracticeCase, Consequence)>,
 }
 
-impl Aftermath {
+impl WrongAnswerOutcome {
     /// Computes the consequences of the answer with this index. Takes up to a third of a second.
-    pub fn of(case: &PracticeCase, index: usize) -> Aftermath {
-        block_on(Aftermath::of_async(case, index))
+    pub fn of(case: &PracticeCase, index: usize) -> WrongAnswerOutcome {
+        block_on(WrongAnswerOutcome::of_async(case, index))
     }
 
     /// The async version, which yields regularly for hosts without threads.
-    pub(crate) async fn of_async(case: &PracticeCase, index: usize) -> Aftermath {
+    pub(crate) async fn of_async(case: &PracticeCase, index: usize) -> WrongAnswerOutcome {
         let consequence = case.answer_async(index, MAX_STATES).await;
-        let was_lucky = !is_violation(&consequence) && can_harm(case.setting(), case.effect_of(index));
-        let elsewhere = if was_lucky { find_other_case(case, index, is_violation).await } else { None };
-        Aftermath { here: consequence, elsewhere }
+        let was_lucky = !is_violation(&consequence) && can_harm(case.cluster_kind(), case.effect_of(index));
+        let in_other_case = if was_lucky { find_other_case(case, index, is_violation).await } else { None };
+        WrongAnswerOutcome { in_this_case: consequence, in_other_case }
     }
 
     /// Whether the answer does harm in the case itself.
     pub(super) fn is_harmful_here(&self) -> bool {
-        is_violation(&self.here)
+        is_violation(&self.in_this_case)
     }
 
     /// The consequence in the other case if there is one, and otherwise in this case.
     pub fn consequence(&self) -> &Consequence {
-        self.elsewhere.as_ref().map_or(&self.here, |(_, consequence)| consequence)
+        self.in_other_case.as_ref().map_or(&self.in_this_case, |(_, consequence)| consequence)
     }
 }
 
@@ -69,7 +69,7 @@ impl<'a> Mistake<'a> {
     /// The mistake of giving the answer with this index.
     pub(super) fn of(case: &'a PracticeCase, index: usize) -> Mistake<'a> {
         Mistake {
-            protocol: case.setting().protocol,
+            protocol: case.cluster_kind().protocol,
             question: case.question_name(),
             right: case.right_answer().name,
             wrong: case.answer_at(index).name,
@@ -78,14 +78,14 @@ impl<'a> Mistake<'a> {
 
     /// The kind of cluster that has the question.
     fn setting(&self) -> Option<&'static ClusterKind> {
-        let mut settings = SETTINGS.iter().copied().filter(|setting| setting.protocol == self.protocol);
+        let mut settings = CLUSTER_KINDS.iter().copied().filter(|setting| setting.protocol == self.protocol);
         settings.find(|setting| setting.questions.iter().any(|question| question.name == self.question))
     }
 
     /// The first case of a run in which the mistake is possible.
     fn first_case(&self, seed: u64) -> Option<PracticeCase> {
         let mut first = None;
-        let result = play(self.setting()?, seed, &mut |candidate| {
+        let result = visit_candidate_cases(self.setting()?, seed, &mut |candidate| {
             if first.is_none() && self.is_possible_in(&candidate) {
                 first = Some(candidate);
             }
@@ -94,7 +94,7 @@ impl<'a> Mistake<'a> {
         PracticeCase::new(first?).ok()
     }
 
-    fn is_possible_in(&self, candidate: &Candidate) -> bool {
+    fn is_possible_in(&self, candidate: &CandidateCase) -> bool {
         candidate.question.name == self.question && candidate.right_answer().name == self.right
     }
 
@@ -134,7 +134,7 @@ fn is_violation_or_delay(consequence: &Consequence) -> bool {
 
 /// Another case with the same question and right answer, in which the wrong answer with this index does harm or costs
 /// time. It is returned with its consequence.
-pub fn elsewhere(case: &PracticeCase, index: usize) -> Option<(PracticeCase, Consequence)> {
+pub fn other_case_with_harm(case: &PracticeCase, index: usize) -> Option<(PracticeCase, Consequence)> {
     block_on(find_other_case(case, index, is_violation_or_delay))
 }
 
@@ -150,14 +150,14 @@ async fn find_other_case(
     // The listed run is tried first, and random ones only for an answer that could do harm.
     let mut seeds: Vec<u64> =
         precomputed_cases().filter(|(listed, _)| *listed == mistake).map(|(_, seed)| seed).collect();
-    if can_harm(case.setting(), effect) {
+    if can_harm(case.cluster_kind(), effect) {
         seeds.extend(0..MAX_ATTEMPTS);
     }
 
     for seed in seeds {
         // The same answer can be a different mistake in another state, so its effect must be the same too.
         if let Some((other, consequence)) = mistake.play(seed).await
-            && let Some(other_index) = case.answer_index_in(&other, index)
+            && let Some(other_index) = case.same_answer_index_in(&other, index)
             && other.effect_of(other_index) == effect
             && is_wanted(&consequence)
         {

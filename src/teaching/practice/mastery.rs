@@ -4,7 +4,7 @@
 //! intervals (spaced repetition), and a wrong answer starts it over. A *trap* is a situation that invites a common
 //! mistake about a rule, such as a candidate whose log is longer but older.
 
-use super::questions::traps;
+use super::questions::trap_names;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -32,19 +32,20 @@ pub struct Mastery {
     /// Right answers in a row.
     pub streak: u32,
     /// The number of days that ended with the rule mastered.
-    #[serde(skip_serializing_if = "is_zero")]
-    pub days: u32,
+    #[serde(rename = "days", skip_serializing_if = "is_zero")]
+    pub days_mastered: u32,
     /// The day of the last question, counted from 1970.
-    pub day: u64,
+    #[serde(rename = "day")]
+    pub last_asked_day: u64,
     /// Traps with a wrong answer and no right one since, the oldest first.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub missed: Vec<String>,
+    #[serde(rename = "missed", skip_serializing_if = "Vec::is_empty")]
+    pub missed_traps: Vec<String>,
     /// The rule's traps that have not been asked yet.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub unmet: Vec<String>,
+    #[serde(rename = "unmet", skip_serializing_if = "Vec::is_empty")]
+    pub unasked_traps: Vec<String>,
     /// Keys written by other versions, which are preserved.
     #[serde(flatten)]
-    pub others: toml::Table,
+    pub other_keys: toml::Table,
 }
 
 fn is_zero(number: &u32) -> bool {
@@ -54,40 +55,40 @@ fn is_zero(number: &u32) -> bool {
 impl Mastery {
     /// Whether the rule is mastered: the recent answers were right, and so was the latest answer to every trap.
     pub fn is_mastered(&self) -> bool {
-        self.has_streak() && self.unmet.is_empty()
+        self.has_streak() && self.unasked_traps.is_empty()
     }
 
     fn has_streak(&self) -> bool {
-        self.streak >= MASTERY_STREAK && self.missed.is_empty()
+        self.streak >= MASTERY_STREAK && self.missed_traps.is_empty()
     }
 
     /// Whether the rule is due on this day: it has been asked, and is either not mastered or due for review.
     pub fn is_due(&self, today: u64) -> bool {
-        self.asked > 0 && (!self.is_mastered() || today >= self.day + self.review_interval_days())
+        self.asked > 0 && (!self.is_mastered() || today >= self.last_asked_day + self.review_interval_days())
     }
 
     fn review_interval_days(&self) -> u64 {
-        let reviews = self.days.saturating_sub(1) as usize;
+        let reviews = self.days_mastered.saturating_sub(1) as usize;
         REVIEW_INTERVAL_DAYS[reviews.min(REVIEW_INTERVAL_DAYS.len() - 1)]
     }
 
     fn record_answer(&mut self, trap: &str, is_right: bool, today: u64) {
         self.asked += 1;
-        self.missed.retain(|missed| missed != trap);
+        self.missed_traps.retain(|missed| missed != trap);
         if is_right {
             self.right += 1;
             self.streak += 1;
         } else {
             self.streak = 0;
-            self.days = 0;
-            self.missed.push(trap.into());
+            self.days_mastered = 0;
+            self.missed_traps.push(trap.into());
         }
 
-        let is_first_mastery_today = self.days == 0 || today > self.day;
+        let is_first_mastery_today = self.days_mastered == 0 || today > self.last_asked_day;
         if self.is_mastered() && is_first_mastery_today {
-            self.days += 1;
+            self.days_mastered += 1;
         }
-        self.day = today;
+        self.last_asked_day = today;
     }
 }
 
@@ -104,7 +105,7 @@ impl MasteryByRule {
 
     /// Whether a trap has not been asked yet, although its rule has.
     pub(super) fn is_unasked(&self, rule: &str, trap: &str) -> bool {
-        self.rules.get(rule).is_some_and(|mastery| mastery.unmet.iter().any(|unmet| unmet == trap))
+        self.rules.get(rule).is_some_and(|mastery| mastery.unasked_traps.iter().any(|unmet| unmet == trap))
     }
 
     /// The rules that are due on this day, counted from 1970.
@@ -115,12 +116,12 @@ impl MasteryByRule {
     /// Records an answer.
     pub fn record_answer(&mut self, rule: &str, trap: &str, right: bool, today: u64) {
         let mastery = self.rules.entry(rule.into()).or_insert_with(|| Mastery {
-            unmet: traps(rule).map(String::from).collect(),
+            unasked_traps: trap_names(rule).map(String::from).collect(),
             ..Mastery::default()
         });
 
         // This trap has now been asked. The file may also name traps that only another version has.
-        mastery.unmet.retain(|unmet| unmet != trap && traps(rule).any(|known| known == unmet));
+        mastery.unasked_traps.retain(|unmet| unmet != trap && trap_names(rule).any(|known| known == unmet));
         mastery.record_answer(trap, right, today);
     }
 }

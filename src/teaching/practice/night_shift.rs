@@ -8,10 +8,10 @@
 
 use super::case::PracticeCase;
 use super::consequence::ExampleRun;
-use super::questions::{ClusterKind, RUN_FORMAT, setting};
+use super::questions::{ClusterKind, RUN_FORMAT, cluster_kind};
 use super::random_events::first_node_down;
 use super::random_runs::{self, ReadingLimits};
-use super::rng::{Rng, leader, pick_weighted};
+use super::rng::{Rng, pick_weighted, random_leader};
 use super::wrong_answer::{MAX_STATES, can_harm, search_for_harm};
 use crate::catalog::{Setup, protocol};
 use crate::model::{Diagnostic, Event, NodeId};
@@ -25,7 +25,7 @@ const NODES: u8 = 5;
 /// The number of the learner's node.
 const LEARNER_NODE: u8 = 2;
 /// The number of messages in a night.
-pub const SHIFT_LENGTH: usize = 20;
+pub const MESSAGES_PER_SHIFT: usize = 20;
 /// The limit of events without a question.
 const MAX_QUIET_EVENTS: usize = 2_000;
 /// The cluster does not restart for each message, so its terms and logs grow.
@@ -43,7 +43,7 @@ pub struct NightShift {
     /// The wrong answer that made the harm possible.
     cause: Option<WrongAnswer>,
     /// The run that has violated a guarantee, which ends the shift.
-    harm: Option<Arc<ExampleRun>>,
+    violating_run: Option<Arc<ExampleRun>>,
     is_over: bool,
 }
 
@@ -56,7 +56,7 @@ struct WrongAnswer {
 impl NightShift {
     /// Starts a shift and runs the cluster up to the first question. The same seed gives the same shift.
     pub fn new(seed: u64) -> Result<NightShift, Diagnostic> {
-        let setting = setting(RULE).ok_or_else(|| Diagnostic::from_key("practice.trouble.nothing"))?;
+        let setting = cluster_kind(RULE).ok_or_else(|| Diagnostic::from_key("practice.trouble.nothing"))?;
         let mut setup = Setup::new(protocol(setting.protocol)?);
         setup.config.format = RUN_FORMAT;
         setup.config.nodes = NODES;
@@ -73,7 +73,7 @@ impl NightShift {
             mistakes: 0,
             planned: Vec::new(),
             cause: None,
-            harm: None,
+            violating_run: None,
             is_over: false,
         })
     }
@@ -90,7 +90,7 @@ impl NightShift {
     }
 
     /// The number of answered messages.
-    pub fn survived(&self) -> usize {
+    pub fn answered_count(&self) -> usize {
         self.answered
     }
 
@@ -105,8 +105,8 @@ impl NightShift {
     }
 
     /// The run that violates a guarantee, from the wrong answer that caused it. `None` if nothing was violated.
-    pub fn harm(&self) -> Option<&Arc<ExampleRun>> {
-        self.harm.as_ref()
+    pub fn violating_run(&self) -> Option<&Arc<ExampleRun>> {
+        self.violating_run.as_ref()
     }
 
     /// The case that made the harm possible, and the index of the wrong answer.
@@ -123,7 +123,7 @@ impl NightShift {
 
     /// The async version, which yields regularly for hosts without threads.
     pub(crate) async fn answer_async(mut self, index: usize) -> NightShift {
-        let setting = self.case.setting();
+        let setting = self.case.cluster_kind();
         let mut run = play_answer(&self.case, index);
         self.answered += 1;
 
@@ -136,20 +136,21 @@ impl NightShift {
         }
 
         // Run on to the next question, unless the harm has already happened.
-        let next_case = if run.satisfies(setting.harm) {
+        let next_case = if run.satisfies(setting.harm_condition) {
             None
         } else {
             run_to_next_case(setting, &mut self.rng, &mut self.planned, &mut run)
         };
-        self.is_over = next_case.is_none() || self.answered >= SHIFT_LENGTH;
+        self.is_over = next_case.is_none() || self.answered >= MESSAGES_PER_SHIFT;
         if let Some(next_case) = next_case {
             self.case = Arc::new(next_case);
         }
 
-        if run.satisfies(setting.harm) {
+        if run.satisfies(setting.harm_condition) {
             // The animation begins at the wrong answer.
-            let begin = self.cause.as_ref().map_or(0, |cause| cause.case.session().history().cursor());
-            self.harm = Some(Arc::new(ExampleRun { begin, ..run }));
+            let before_wrong_answer =
+                self.cause.as_ref().map_or(0, |cause| cause.case.run_before().history().cursor());
+            self.violating_run = Some(Arc::new(ExampleRun { before_wrong_answer, ..run }));
         }
         self
     }
@@ -157,7 +158,7 @@ impl NightShift {
     /// Updates the planned harm after the wrong answer with this index, and decides whether that answer is its cause.
     async fn plan_after_mistake(&mut self, run: &ExampleRun, index: usize) {
         let had_plan = !self.planned.is_empty();
-        let is_dangerous = can_harm(self.case.setting(), self.case.effect_of(index));
+        let is_dangerous = can_harm(self.case.cluster_kind(), self.case.effect_of(index));
         let could_lead_to_harm = is_dangerous || had_plan || self.cause.is_some();
         if !could_lead_to_harm {
             return;
@@ -173,7 +174,7 @@ impl NightShift {
 
     /// Replaces the planned events by a shortest way to a violation. Returns whether one was found.
     async fn plan_harm(&mut self, run: &ExampleRun) -> bool {
-        let events = search_for_harm(&run.session, self.case.setting().harm, MAX_STATES).await;
+        let events = search_for_harm(&run.session, self.case.cluster_kind().harm_condition, MAX_STATES).await;
         let is_found = events.is_some();
         self.planned = events.unwrap_or_default();
         self.planned.reverse();
@@ -218,7 +219,7 @@ fn run_to_next_case(
         if !was_possible {
             planned.clear();
         }
-        if run.satisfies(setting.harm) {
+        if run.satisfies(setting.harm_condition) {
             return None;
         }
     }
@@ -266,7 +267,7 @@ fn next_event(rng: &mut Rng, setting: &ClusterKind, sim: &dyn Simulation) -> Opt
 
 /// Crashes a leader, unless a node is already down.
 fn crash_of_leader(rng: &mut Rng, sim: &dyn Simulation) -> Option<Event> {
-    let leader = leader(rng, sim)?;
+    let leader = random_leader(rng, sim)?;
     if first_node_down(sim).is_some() {
         return None;
     }

@@ -4,27 +4,27 @@
 //! counts as known once the learner has climbed to its rung. The first lesson of a ladder takes several right answers,
 //! so that a lucky guess is not enough.
 //!
-//! For example, `Rung::new("entries", "conflict").completes("raft-log-repair")` asks about the rule `entries` in a
-//! situation with conflicting entries. A right answer shows that the lesson `raft-log-repair` is known.
+//! For example, `LadderQuestion::new("entries", "conflict").completes("raft-log-repair")` asks about the rule `entries`
+//! in a situation with conflicting entries. A right answer shows that the lesson `raft-log-repair` is known.
 
 /// One question of a ladder: any case with this rule and trap.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Rung {
+pub(super) struct LadderQuestion {
     pub rule: &'static str,
     pub trap: &'static str,
     /// The lesson that is known once this question and all before it are answered correctly.
     lesson: Option<&'static str>,
 }
 
-impl Rung {
+impl LadderQuestion {
     /// A question that practices a rule, in a situation that invites the common mistake named by `trap`.
-    const fn new(rule: &'static str, trap: &'static str) -> Rung {
-        Rung { rule, trap, lesson: None }
+    const fn new(rule: &'static str, trap: &'static str) -> LadderQuestion {
+        LadderQuestion { rule, trap, lesson: None }
     }
 
     /// Makes this the last question for the lesson with this id.
-    const fn completes(self, lesson: &'static str) -> Rung {
-        Rung { lesson: Some(lesson), ..self }
+    const fn completes(self, lesson: &'static str) -> LadderQuestion {
+        LadderQuestion { lesson: Some(lesson), ..self }
     }
 
     /// Whether the answer was right, if there is one.
@@ -33,31 +33,31 @@ impl Rung {
     }
 }
 
-const RAFT: &[Rung] = &[
+const RAFT: &[LadderQuestion] = &[
     // Elections.
-    Rung::new("votes", "other-vote"),
-    Rung::new("votes", "enough-votes"),
-    Rung::new("terms", "leader-hears-newer"),
-    Rung::new("terms", "old-leader").completes("raft-election"),
+    LadderQuestion::new("votes", "other-vote"),
+    LadderQuestion::new("votes", "enough-votes"),
+    LadderQuestion::new("terms", "leader-hears-newer"),
+    LadderQuestion::new("terms", "old-leader").completes("raft-election"),
     // Replication.
-    Rung::new("commit", "with-oneself").completes("raft-replicate"),
-    Rung::new("entries", "conflict").completes("raft-log-repair"),
+    LadderQuestion::new("commit", "with-oneself").completes("raft-replicate"),
+    LadderQuestion::new("entries", "conflict").completes("raft-log-repair"),
     // Safety.
-    Rung::new("up-to-date", "longer-log").completes("raft-election-restriction"),
-    Rung::new("commit", "older-term").completes("raft-figure-8"),
+    LadderQuestion::new("up-to-date", "longer-log").completes("raft-election-restriction"),
+    LadderQuestion::new("commit", "older-term").completes("raft-figure-8"),
 ];
 
-const PAXOS: &[Rung] = &[
+const PAXOS: &[LadderQuestion] = &[
     // The four messages.
-    Rung::new("promises", "has-accepted"),
-    Rung::new("accepts", "promised-since"),
-    Rung::new("counts", "enough-have-accepted"),
-    Rung::new("accepts", "never-asked").completes("paxos-four-messages"),
+    LadderQuestion::new("promises", "has-accepted"),
+    LadderQuestion::new("accepts", "promised-since"),
+    LadderQuestion::new("counts", "enough-have-accepted"),
+    LadderQuestion::new("accepts", "never-asked").completes("paxos-four-messages"),
     // The choice of a value.
-    Rung::new("adopts", "two-values").completes("paxos-adopt"),
+    LadderQuestion::new("adopts", "two-values").completes("paxos-adopt"),
     // Multi-Paxos.
-    Rung::new("stable-leader", "skips-phase-1"),
-    Rung::new("takeover", "unreported-slot").completes("paxos-multi"),
+    LadderQuestion::new("stable-leader", "skips-phase-1"),
+    LadderQuestion::new("takeover", "unreported-slot").completes("paxos-multi"),
 ];
 
 /// The learner's answer to the question with this trap.
@@ -66,13 +66,13 @@ pub(super) struct Answer {
     pub is_right: bool,
 }
 
-const LADDERS: [&[Rung]; 2] = [RAFT, PAXOS];
+const LADDERS: [&[LadderQuestion]; 2] = [RAFT, PAXOS];
 
 /// The number of questions if every answer is right.
 pub(crate) const MAX_QUESTIONS: usize = RAFT.len() + PAXOS.len();
 
 /// The questions of the test, given the answers so far: each ladder up to its first wrong answer.
-pub(super) fn questions(answers: &[Answer]) -> Vec<Rung> {
+pub(super) fn questions(answers: &[Answer]) -> Vec<LadderQuestion> {
     let mut questions = Vec::new();
     for ladder in LADDERS {
         for rung in ladder {

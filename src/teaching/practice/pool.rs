@@ -2,13 +2,13 @@
 //!
 //! A *trap* is a situation that invites a common mistake. A *case* is a question to one node in such a situation. It is
 //! found by playing [random runs](super::random_runs) until a few of their states suit, and taking the one that is
-//! easiest to read. A [`Pool`] draws such cases about several rules in turn, as for an exam sheet.
+//! easiest to read. A [`CasePool`] draws such cases about several rules in turn, as for an exam sheet.
 
 use super::case::PracticeCase;
 use super::question::Question;
 use super::questions::cluster;
-use super::questions::{ClusterKind, PracticeRule, SETTINGS, setting, traps};
-use super::random_runs::{self, Candidate};
+use super::questions::{CLUSTER_KINDS, ClusterKind, PracticeRule, cluster_kind, trap_names};
+use super::random_runs::{self, CandidateCase};
 use super::rng::Rng;
 use crate::model::Diagnostic;
 use crate::util::tasks::{block_on, yield_now};
@@ -29,7 +29,7 @@ pub(super) const IDEAL_COST: usize = 0;
 
 /// An endless sequence of cases about some rules in turn. The same seed gives the same cases.
 #[derive(Clone, Debug)]
-pub struct Pool {
+pub struct CasePool {
     rules: Vec<PracticeRule>,
     rng: Rng,
     /// The traps of the cases drawn so far.
@@ -38,14 +38,14 @@ pub struct Pool {
     seen: BTreeSet<String>,
 }
 
-impl Pool {
+impl CasePool {
     /// Creates a pool of cases about these rules.
-    pub fn new(seed: u64, rules: Vec<PracticeRule>) -> Pool {
-        Pool { rules, rng: Rng::new(seed), drawn: Vec::new(), seen: BTreeSet::new() }
+    pub fn new(seed: u64, rules: Vec<PracticeRule>) -> CasePool {
+        CasePool { rules, rng: Rng::new(seed), drawn: Vec::new(), seen: BTreeSet::new() }
     }
 
     /// Draws a case about the next rule, preferring the trap that has been drawn least often.
-    pub fn draw(&mut self) -> Result<PracticeCase, Diagnostic> {
+    pub fn next_case(&mut self) -> Result<PracticeCase, Diagnostic> {
         block_on(self.draw_async())
     }
 
@@ -61,8 +61,8 @@ impl Pool {
         Err(Diagnostic::from_key("practice.trouble.none"))
     }
 
-    /// Like [`Pool::draw`], but also for rules about whole clusters, and it avoids repeating a question.
-    pub fn question(&mut self) -> Result<Question, Diagnostic> {
+    /// Like [`CasePool::next_case`], but also for rules about whole clusters, and it avoids repeating a question.
+    pub fn next_question(&mut self) -> Result<Question, Diagnostic> {
         let rule = self.next_rule()?;
         let traps = self.rarest_traps_first(rule);
 
@@ -78,7 +78,7 @@ impl Pool {
         }
 
         let question = latest.ok_or_else(|| Diagnostic::from_key("practice.trouble.none"))?;
-        self.drawn.push(question.trap());
+        self.drawn.push(question.trap_name());
         Ok(question)
     }
 
@@ -91,7 +91,7 @@ impl Pool {
 
     /// The traps of a rule, from the least often drawn to the most often drawn. Ties are broken at random.
     fn rarest_traps_first(&mut self, rule: &str) -> Vec<&'static str> {
-        let mut traps: Vec<&'static str> = traps(rule).collect();
+        let mut traps: Vec<&'static str> = trap_names(rule).collect();
         traps.sort_by_cached_key(|trap| {
             let times_drawn = self.drawn.iter().filter(|drawn| *drawn == trap).count();
             (times_drawn, self.rng.next_u64())
@@ -102,37 +102,37 @@ impl Pool {
 
 /// A question of either kind with this trap.
 pub(super) async fn find_question(rng: &mut Rng, rule: &str, trap: &str) -> Result<Question, Diagnostic> {
-    let is_about_one_node = setting(rule).is_some();
+    let is_about_one_node = cluster_kind(rule).is_some();
     if is_about_one_node {
-        Ok(Question::Node(Arc::new(find_case(rng, rule, trap).await?)))
+        Ok(Question::AsOneNode(Arc::new(find_case(rng, rule, trap).await?)))
     } else {
-        Ok(Question::Cluster(Arc::new(cluster::find(rng, rule, trap).await?)))
+        Ok(Question::AboutCluster(Arc::new(cluster::random_question(rng, rule, trap).await?)))
     }
 }
 
 /// A case with this trap.
 pub(super) async fn find_case(rng: &mut Rng, rule: &str, trap: &str) -> Result<PracticeCase, Diagnostic> {
-    let setting = setting(rule).ok_or_else(|| Diagnostic::from_key("practice.trouble.nothing"))?;
+    let setting = cluster_kind(rule).ok_or_else(|| Diagnostic::from_key("practice.trouble.nothing"))?;
     find_cheapest(setting, rng, |candidate| if candidate.trap.name == trap { Some(IDEAL_COST) } else { None })
         .await
 }
 
 /// The best candidate of a search so far.
 struct Cheapest {
-    candidate: Candidate,
+    candidate: CandidateCase,
     cost: usize,
 }
 
 impl Cheapest {
     /// Whether another candidate costs less, or costs the same and is easier to read.
-    fn is_beaten_by(&self, other: &Candidate, other_cost: usize) -> bool {
+    fn is_beaten_by(&self, other: &CandidateCase, other_cost: usize) -> bool {
         (other_cost, other.complexity) < (self.cost, self.candidate.complexity)
     }
 }
 
 /// A case that is found at once, for a game whose first real case is yet to be drawn.
 pub(super) fn placeholder() -> Result<Arc<PracticeCase>, Diagnostic> {
-    block_on(find_cheapest(SETTINGS[0], &mut Rng::new(0), |_| Some(IDEAL_COST))).map(Arc::new)
+    block_on(find_cheapest(CLUSTER_KINDS[0], &mut Rng::new(0), |_| Some(IDEAL_COST))).map(Arc::new)
 }
 
 /// Plays random runs, and returns the case with the lowest cost, and among those the simplest. `cost_of` returns `None`
@@ -140,13 +140,13 @@ pub(super) fn placeholder() -> Result<Arc<PracticeCase>, Diagnostic> {
 pub(super) async fn find_cheapest(
     setting: &'static ClusterKind,
     rng: &mut Rng,
-    cost_of: impl Fn(&Candidate) -> Option<usize>,
+    cost_of: impl Fn(&CandidateCase) -> Option<usize>,
 ) -> Result<PracticeCase, Diagnostic> {
     let mut best: Option<Cheapest> = None;
     let mut ideal_candidates = 0;
 
     for run in 1..=MAX_RUNS {
-        random_runs::play(setting, rng.next_u64(), &mut |candidate| {
+        random_runs::visit_candidate_cases(setting, rng.next_u64(), &mut |candidate| {
             if !candidate.matches_protocol {
                 return;
             }

@@ -4,7 +4,7 @@
 //! of all nodes. Either practices one rule of a protocol, and has a *trap*: a common mistake that it invites.
 
 use super::case::PracticeCase;
-use super::givens::Givens;
+use super::given_state::GivenState;
 use super::questions::PracticeRule;
 use super::questions::cluster::ClusterQuestion;
 use crate::i18n::{Language, MessageCatalog};
@@ -16,65 +16,65 @@ use std::sync::Arc;
 #[derive(Clone, Debug)]
 pub enum Question {
     /// The learner plays one node.
-    Node(Arc<PracticeCase>),
+    AsOneNode(Arc<PracticeCase>),
     /// The learner sees a whole cluster, or a history of its clients.
-    Cluster(Arc<ClusterQuestion>),
+    AboutCluster(Arc<ClusterQuestion>),
 }
 
 impl Question {
     /// The case, if the learner plays a node.
     pub fn case(&self) -> Option<&Arc<PracticeCase>> {
         match self {
-            Question::Node(case) => Some(case),
-            Question::Cluster(_) => None,
+            Question::AsOneNode(case) => Some(case),
+            Question::AboutCluster(_) => None,
         }
     }
 
     /// The rule that the question is about.
     pub fn rule(&self) -> PracticeRule {
         match self {
-            Question::Node(case) => case.rule(),
-            Question::Cluster(question) => question.rule,
+            Question::AsOneNode(case) => case.rule(),
+            Question::AboutCluster(question) => question.rule,
         }
     }
 
     /// The name of the mistake that the question invites.
-    pub fn trap(&self) -> &'static str {
+    pub fn trap_name(&self) -> &'static str {
         match self {
-            Question::Node(case) => case.trap(),
-            Question::Cluster(question) => question.trap,
+            Question::AsOneNode(case) => case.trap_name(),
+            Question::AboutCluster(question) => question.trap_name,
         }
     }
 
     /// The answers in the order shown.
     pub fn answers(&self) -> std::vec::IntoIter<UiText> {
         match self {
-            Question::Node(case) => case.answers().collect::<Vec<_>>().into_iter(),
-            Question::Cluster(question) => question.answers.clone().into_iter(),
+            Question::AsOneNode(case) => case.answers().collect::<Vec<_>>().into_iter(),
+            Question::AboutCluster(question) => question.answers.clone().into_iter(),
         }
     }
 
     /// The index of the right answer.
     pub fn correct_index(&self) -> usize {
         match self {
-            Question::Node(case) => case.correct_index(),
-            Question::Cluster(question) => question.right,
+            Question::AsOneNode(case) => case.correct_index(),
+            Question::AboutCluster(question) => question.correct_index,
         }
     }
 
     /// The first line, such as “You are n2. n1 sends you a message.”
     pub(crate) fn intro(&self) -> UiText {
         match self {
-            Question::Node(case) => case.intro(),
-            Question::Cluster(question) => question.intro.clone(),
+            Question::AsOneNode(case) => case.intro(),
+            Question::AboutCluster(question) => question.intro.clone(),
         }
     }
 
     /// The table or history that the question is about.
-    pub(crate) fn givens(&self) -> Givens {
+    pub(crate) fn given_state(&self) -> GivenState {
         match self {
-            Question::Node(case) => case.givens(),
-            Question::Cluster(question) => question.givens.clone(),
+            Question::AsOneNode(case) => case.given_state(),
+            Question::AboutCluster(question) => question.given_state.clone(),
         }
     }
 
@@ -84,47 +84,47 @@ impl Question {
     }
 
     /// The facts that the answer depends on and that are not in the table or the message.
-    pub(crate) fn facts(&self) -> Vec<UiText> {
+    pub(crate) fn extra_facts(&self) -> Vec<UiText> {
         match self {
-            Question::Node(case) => case.earlier_messages().into_iter().collect(),
-            Question::Cluster(question) => question.facts.clone(),
+            Question::AsOneNode(case) => case.earlier_messages().into_iter().collect(),
+            Question::AboutCluster(question) => question.extra_facts.clone(),
         }
     }
 
     /// The question itself, such as “What do you answer?”
     pub(crate) fn question_text(&self) -> UiText {
         match self {
-            Question::Node(case) => case.question_text(),
-            Question::Cluster(question) => question.question_text.clone(),
+            Question::AsOneNode(case) => case.question_text(),
+            Question::AboutCluster(question) => question.question_text.clone(),
         }
     }
 
     /// Why the answer is right.
-    pub(crate) fn why(&self, catalog: &MessageCatalog) -> String {
+    pub(crate) fn explanation(&self, catalog: &MessageCatalog) -> String {
         match self {
-            Question::Node(case) => case.why(catalog),
-            Question::Cluster(question) => {
-                describe::join_sentences(question.why.iter().map(|text| catalog.format(text)))
+            Question::AsOneNode(case) => case.explanation(catalog),
+            Question::AboutCluster(question) => {
+                describe::join_sentences(question.explanation.iter().map(|text| catalog.format(text)))
             }
         }
     }
 
     /// The takeaway, in one sentence.
     pub(crate) fn takeaway(&self) -> UiText {
-        UiText::plain(format!("practice.trap.{}", self.trap()))
+        UiText::plain(format!("practice.trap.{}", self.trap_name()))
     }
 
     /// Identifies the question and its right answer by names and numbers, so that new wording does not change it.
     #[cfg(feature = "terminal")]
-    pub(crate) fn identity(&self) -> String {
-        let mut identity = format!("{} {}", self.trap(), self.correct_index());
+    pub(crate) fn stable_id(&self) -> String {
+        let mut identity = format!("{} {}", self.trap_name(), self.correct_index());
         if let Some(case) = self.case() {
-            let session = case.session();
+            let session = case.run_before();
             let seed = session.setup().config.seed;
             let step = session.history().cursor();
             identity += &format!(" {seed} {step} {} {}", case.event(), case.right_answer().name);
         } else {
-            for (_, cells) in self.givens().rows(Language::En.catalog()) {
+            for (_, cells) in self.given_state().rows(Language::En.catalog()) {
                 identity.push(' ');
                 identity.extend(cells.concat().chars().filter(char::is_ascii_digit));
             }
@@ -135,8 +135,10 @@ impl Question {
     /// A text that is equal for two questions if they look the same except for the names of nodes.
     pub(super) fn signature(&self) -> String {
         let catalog = Language::En.catalog();
-        let mut text = self.givens().lines(catalog).concat();
-        for sentence in self.message_text().into_iter().chain(self.facts()).chain([self.question_text()]) {
+        let mut text = self.given_state().lines(catalog).concat();
+        for sentence in
+            self.message_text().into_iter().chain(self.extra_facts()).chain([self.question_text()])
+        {
             text.push_str(&catalog.format(&sentence));
         }
         without_node_numbers(&text)

@@ -17,7 +17,7 @@
 //! case is used only if exactly one answer is right, so a condition says when the answer's *text* is true, even if the
 //! protocol would give another reason first. The texts are in the catalog under `practice.<protocol>`.
 
-use super::givens::Givens;
+use super::given_state::GivenState;
 use super::rng::Rng;
 use super::view::NodeView;
 use crate::model::{AnyEnvelope, Datum, Event, InjectedBug, NodeId, Rule, RunFormat};
@@ -50,7 +50,7 @@ pub(super) const RUN_FORMAT: RunFormat = RunFormat::V3;
 /// The entry in [`ClusterKind::options`] that leaves the protocol as it is.
 pub(super) const NO_OPTION: &str = "";
 
-/// The argument for which [`rules`] lists the rules of every protocol.
+/// The argument for which [`one_node_rules`] lists the rules of every protocol.
 pub(super) const ALL_PROTOCOLS: &str = "";
 
 /// A kind of cluster that cases are taken from. A *case* is a state of a random run, with a question about it.
@@ -60,7 +60,7 @@ pub(crate) struct ClusterKind {
     /// Its rules, in the order in which they are added to a round.
     pub(crate) rules: &'static [&'static str],
     /// The possible numbers of nodes.
-    pub(crate) nodes: &'static [u8],
+    pub(crate) cluster_sizes: &'static [u8],
     /// Protocol options, one of which is chosen for each run.
     pub(crate) options: &'static [&'static str],
     /// Generates random persistent state for the start of a run.
@@ -69,15 +69,15 @@ pub(crate) struct ClusterKind {
     pub(crate) random_request: fn(&mut Rng, &dyn Simulation) -> Option<Event>,
     pub(crate) questions: &'static [&'static PracticeQuestion],
     /// Rules that depend on more than the node and the message, so the learner could not know.
-    pub(crate) hidden_rules: &'static [&'static Rule],
+    pub(crate) rules_unknowable_to_learner: &'static [&'static Rule],
     /// Arguments for catalog messages, in addition to the fields of the arriving message.
     pub(crate) text_arguments: fn(&NodeView<'_>) -> Vec<(&'static str, Datum)>,
     /// Fills the table with the node's state and the content of the message.
-    pub(crate) fill_givens: fn(&NodeView<'_>, &mut Givens),
+    pub(crate) fill_given_state: fn(&NodeView<'_>, &mut GivenState),
     /// The harm that a wrong answer can lead to, as an expression.
-    pub(crate) harm: &'static str,
+    pub(crate) harm_condition: &'static str,
     /// Harm that is checked immediately after the answer, as an expression. Searches do not see answers to clients.
-    pub(crate) immediate_harm: Option<&'static str>,
+    pub(crate) immediate_harm_condition: Option<&'static str>,
 }
 
 impl ClusterKind {
@@ -86,13 +86,13 @@ impl ClusterKind {
     }
 
     /// Whether a step follows a rule that the learner could not know to apply.
-    pub(crate) fn uses_hidden_rule(&self, step: &Step) -> bool {
-        step.reasons.iter().any(|reason| reason.rule.is_among(self.hidden_rules))
+    pub(crate) fn uses_unknowable_rule(&self, step: &Step) -> bool {
+        step.reasons.iter().any(|reason| reason.rule.is_among(self.rules_unknowable_to_learner))
     }
 }
 
 /// All kinds, grouped by protocol in the order in which their rules are added to a round.
-pub(crate) static SETTINGS: &[&ClusterKind] = &[
+pub(crate) static CLUSTER_KINDS: &[&ClusterKind] = &[
     &raft::SETTING,
     &reads::READS,
     &reads::MEMBERS,
@@ -103,33 +103,33 @@ pub(crate) static SETTINGS: &[&ClusterKind] = &[
 ];
 
 /// The rules that a node of a protocol follows, in their order. With an empty name, those of all protocols.
-pub fn rules(protocol: &str) -> impl Iterator<Item = PracticeRule> {
+pub fn one_node_rules(protocol: &str) -> impl Iterator<Item = PracticeRule> {
     let settings =
-        SETTINGS.iter().filter(move |setting| protocol == ALL_PROTOCOLS || setting.protocol == protocol);
+        CLUSTER_KINDS.iter().filter(move |setting| protocol == ALL_PROTOCOLS || setting.protocol == protocol);
     settings.flat_map(|setting| setting.practice_rules())
 }
 
-/// Like [`rules`], with the rules about whole clusters and histories after those of each protocol. Their questions are
-/// not cases: use [`Round::question`](super::Round::question) to get them.
+/// Like [`one_node_rules`], with the rules about whole clusters and histories after those of each protocol. Their
+/// questions are not cases: use [`Round::question`](super::Round::question) to get them.
 pub fn all_rules(protocol: &str) -> impl Iterator<Item = PracticeRule> {
-    let mut protocols: Vec<&'static str> = rules(protocol).map(|rule| rule.protocol).collect();
+    let mut protocols: Vec<&'static str> = one_node_rules(protocol).map(|rule| rule.protocol).collect();
     protocols.dedup();
-    protocols.into_iter().flat_map(|protocol| rules(protocol).chain(cluster::rules(protocol)))
+    protocols.into_iter().flat_map(|protocol| one_node_rules(protocol).chain(cluster::rules(protocol)))
 }
 
 /// The rule of a node with this name.
-pub fn rule(name: &str) -> Option<PracticeRule> {
-    rules(ALL_PROTOCOLS).find(|rule| rule.name == name)
+pub fn one_node_rule(name: &str) -> Option<PracticeRule> {
+    one_node_rules(ALL_PROTOCOLS).find(|rule| rule.name == name)
 }
 
 /// The kind of cluster for a rule.
-pub(crate) fn setting(rule: &str) -> Option<&'static ClusterKind> {
-    SETTINGS.iter().copied().find(|setting| setting.rules.contains(&rule))
+pub(crate) fn cluster_kind(rule: &str) -> Option<&'static ClusterKind> {
+    CLUSTER_KINDS.iter().copied().find(|setting| setting.rules.contains(&rule))
 }
 
 /// The names of a rule's traps.
-pub(crate) fn traps(rule: &str) -> impl Iterator<Item = &'static str> {
-    let questions = setting(rule).into_iter().flat_map(|setting| setting.questions);
+pub(crate) fn trap_names(rule: &str) -> impl Iterator<Item = &'static str> {
+    let questions = cluster_kind(rule).into_iter().flat_map(|setting| setting.questions);
     let node_traps = questions.flat_map(|question| question.traps).filter(move |trap| trap.rule == rule);
     node_traps.map(|trap| trap.name).chain(cluster::traps(rule))
 }
@@ -148,9 +148,9 @@ fn is_last_request_answered(sim: &dyn Simulation) -> bool {
 
 /// A question about one kind of event, with all its answers and traps.
 ///
-/// The learner plays one node, whose knowledge is a [`NodeView`]. A question is asked [`about`](Self::about) one kind
-/// of event, [`when`](Self::when) its condition holds. In a table, the quoted names select its texts in the catalog,
-/// and a comment quotes the text of each answer.
+/// The learner plays one node, whose knowledge is a [`NodeView`]. A question is asked [`event_kind`](Self::event_kind)
+/// one kind of event, [`applies_when`](Self::applies_when) its condition holds. In a table, the quoted names select its
+/// texts in the catalog, and a comment quotes the text of each answer.
 ///
 /// An answer is right if the condition given to [`PossibleAnswer::right_if`] holds, and the protocol then follows one
 /// of the rules in [`PossibleAnswer::by_rules`]. If the learner gives it wrongly, the node acts out the effect in
@@ -160,18 +160,18 @@ fn is_last_request_answered(sim: &dyn Simulation) -> bool {
 ///
 /// A [`Trap`] is a situation that invites a common mistake. [`Trap::new`] takes the rule that it practices, its name,
 /// and the condition under which it is set. An [`ExtraFact`] is a sentence that adds what the node's state does not
-/// show, and the [`Objective`] is the progress that a wrong answer may delay.
+/// show, and the [`MessagePurpose`] is the progress that a wrong answer may delay.
 #[derive(Debug)]
 pub(crate) struct PracticeQuestion {
     /// Its name in the catalog. The text of an answer has the name `<question>-<answer>`.
     pub(crate) name: &'static str,
     /// The message kind or event verb that it applies to, as written in scripts.
-    pub(crate) about: &'static str,
+    pub(crate) event_kind: &'static str,
     /// When it can be asked about such an event.
-    pub(crate) when: Condition,
+    pub(crate) applies_when: Condition,
     /// Facts that the table does not show. The first one that applies is used.
     pub(crate) extra_facts: &'static [ExtraFact],
-    pub(crate) objective: Objective,
+    pub(crate) purpose: MessagePurpose,
     pub(crate) answers: &'static [PossibleAnswer],
     pub(crate) traps: &'static [Trap],
 }
@@ -181,31 +181,31 @@ pub(crate) struct PracticeQuestion {
 pub(crate) struct ExtraFact {
     /// Its name in the catalog.
     pub(crate) name: &'static str,
-    pub(crate) when: Condition,
+    pub(crate) applies_when: Condition,
 }
 
 impl ExtraFact {
-    const fn new(name: &'static str, when: Condition) -> ExtraFact {
-        ExtraFact { name, when }
+    const fn new(name: &'static str, applies_when: Condition) -> ExtraFact {
+        ExtraFact { name, applies_when }
     }
 }
 
 /// The purpose of a message or a request, which a wrong answer may delay.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Objective {
+pub(crate) struct MessagePurpose {
     /// Whether it is reached, for the node that was asked and its message.
-    pub(crate) reached: fn(&dyn Simulation, NodeId, Option<&dyn AnyEnvelope>) -> bool,
+    pub(crate) is_achieved: fn(&dyn Simulation, NodeId, Option<&dyn AnyEnvelope>) -> bool,
     /// The catalog key of the sentence about the delay.
-    pub(crate) text_key: &'static str,
+    pub(crate) delay_text_key: &'static str,
 }
 
 /// The effect of an answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum AnswerEffect {
     /// The same as the right answer.
-    Right,
+    SameAsCorrect,
     /// Nothing, as if nothing had arrived.
-    Nothing,
+    IgnoresEvent,
     /// The step with these injected bugs, one for each rule that the answer may violate.
     WithBugs(&'static [&'static InjectedBug]),
     /// The right step, followed by a restart in which these injected bugs lose data.
@@ -213,22 +213,22 @@ pub(crate) enum AnswerEffect {
     /// The right step, followed by a restart with the persistent state from before it.
     NotPersisted,
     /// No injected bug does this. The text with this key is shown instead of a run.
-    Described(&'static str),
+    OnlyDescribed(&'static str),
 }
 
 /// The effect of an answer that can be neither simulated nor described in general.
-const UNSIMULATED: AnswerEffect = AnswerEffect::Described("practice.described.unsimulated");
+const UNSIMULATED: AnswerEffect = AnswerEffect::OnlyDescribed("practice.described.unsimulated");
 
 /// One of the answers that a question offers.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct PossibleAnswer {
     pub(crate) name: &'static str,
     /// When it is right.
-    pub(crate) when: Condition,
+    pub(crate) correct_when: Condition,
     /// The rules of the protocol for this answer. Their sentences explain it.
     pub(crate) rules: &'static [&'static Rule],
     /// What happens if it is given although it is wrong.
-    pub(crate) effect: AnswerEffect,
+    pub(crate) effect_if_wrong: AnswerEffect,
     /// Another effect, for states in which the answer is a different mistake.
     special_effect: Option<(Condition, AnswerEffect)>,
     /// How to recognize a step that gives this answer, if its rules are not enough.
@@ -240,12 +240,12 @@ type StepCondition = fn(&NodeView<'_>, &Step) -> bool;
 
 impl PossibleAnswer {
     /// The answer with this name in the catalog, which is right under this condition.
-    const fn right_if(name: &'static str, when: Condition) -> PossibleAnswer {
+    const fn right_if(name: &'static str, correct_when: Condition) -> PossibleAnswer {
         PossibleAnswer {
             name,
-            when,
+            correct_when,
             rules: &[],
-            effect: AnswerEffect::Nothing,
+            effect_if_wrong: AnswerEffect::IgnoresEvent,
             special_effect: None,
             recognizer: None,
         }
@@ -262,8 +262,8 @@ impl PossibleAnswer {
     }
 
     /// Sets what the node does if the learner gives this answer although it is wrong.
-    const fn if_wrong(self, effect: AnswerEffect) -> PossibleAnswer {
-        PossibleAnswer { effect, ..self }
+    const fn if_wrong(self, effect_if_wrong: AnswerEffect) -> PossibleAnswer {
+        PossibleAnswer { effect_if_wrong, ..self }
     }
 
     /// Replaces that effect in the states in which a condition holds.
@@ -277,10 +277,10 @@ impl PossibleAnswer {
     }
 
     /// What happens if the node gives this answer although it is wrong.
-    pub(crate) fn effect_in(&self, view: &NodeView<'_>) -> AnswerEffect {
+    pub(crate) fn effect_if_wrong_in(&self, view: &NodeView<'_>) -> AnswerEffect {
         match self.special_effect {
             Some((applies, effect)) if applies(view) => effect,
-            _ => self.effect,
+            _ => self.effect_if_wrong,
         }
     }
 
@@ -300,35 +300,35 @@ pub(crate) struct Trap {
     pub(crate) rule: &'static str,
     /// Its name, unique across all questions. Its takeaway is in the catalog under `practice.trap`.
     pub(crate) name: &'static str,
-    pub(crate) when: Condition,
+    pub(crate) applies_when: Condition,
     /// The name of the right answer that the takeaway explains, if the condition also allows others.
-    pub(crate) answer: Option<&'static str>,
+    pub(crate) only_with_answer: Option<&'static str>,
 }
 
 impl Trap {
-    pub(crate) const fn new(rule: &'static str, name: &'static str, when: Condition) -> Trap {
-        Trap { rule, name, when, answer: None }
+    pub(crate) const fn new(rule: &'static str, name: &'static str, applies_when: Condition) -> Trap {
+        Trap { rule, name, applies_when, only_with_answer: None }
     }
 
     /// Restricts the trap to cases in which the answer with this name is right.
-    pub(crate) const fn only_for(self, answer: &'static str) -> Trap {
-        Trap { answer: Some(answer), ..self }
+    pub(crate) const fn only_for_answer(self, answer: &'static str) -> Trap {
+        Trap { only_with_answer: Some(answer), ..self }
     }
 
     /// Whether the trap is set in a case with this right answer.
     fn applies(&self, view: &NodeView<'_>, right: &PossibleAnswer) -> bool {
-        self.answer.is_none_or(|name| name == right.name) && (self.when)(view)
+        self.only_with_answer.is_none_or(|name| name == right.name) && (self.applies_when)(view)
     }
 }
 
 impl PracticeQuestion {
     /// Whether it can be asked about an event with this message kind or verb.
     pub(crate) fn applies(&self, about: &str, view: &NodeView<'_>) -> bool {
-        self.about == about && (self.when)(view)
+        self.event_kind == about && (self.applies_when)(view)
     }
 
     /// The traps that are set in a case whose right answer has this index.
-    pub(crate) fn set_traps(
+    pub(crate) fn active_traps(
         &'static self,
         view: &NodeView<'_>,
         right: usize,
@@ -338,7 +338,8 @@ impl PracticeQuestion {
 
     /// The index of the right answer. `None` unless exactly one is right.
     pub(crate) fn right_answer(&self, view: &NodeView<'_>) -> Option<usize> {
-        let mut right_answers = (0..self.answers.len()).filter(|index| (self.answers[*index].when)(view));
+        let mut right_answers =
+            (0..self.answers.len()).filter(|index| (self.answers[*index].correct_when)(view));
         let first = right_answers.next()?;
         if right_answers.next().is_some() { None } else { Some(first) }
     }

@@ -2,7 +2,7 @@
 //! lost.
 
 use super::questions::{ClusterKind, NO_OPTION, RUN_FORMAT};
-use super::rng::{Rng, pick_weighted, random_node};
+use super::rng::{Rng, pick_weighted, random_expendable_node};
 use crate::catalog::{Setup, protocol};
 use crate::model::{AnyInFlight, Diagnostic, Event, MessageId, NodeId};
 use crate::sim::Simulation;
@@ -35,7 +35,7 @@ const EVENT_WEIGHTS: [(EventKind, usize); 7] = [
 /// A cluster with a random size, option and initial disks.
 pub(super) fn random_setup(setting: &ClusterKind, rng: &mut Rng, seed: u64) -> Result<Setup, Diagnostic> {
     let mut setup = Setup::new(protocol(setting.protocol)?);
-    setup.config.nodes = rng.pick(setting.nodes).copied().unwrap_or(3);
+    setup.config.nodes = rng.pick(setting.cluster_sizes).copied().unwrap_or(3);
     setup.config.seed = seed;
     setup.config.format = RUN_FORMAT;
     if let Some(option) = rng.pick(setting.options)
@@ -59,7 +59,7 @@ pub(super) fn random_event(
         EventKind::Timeout => random_timeout(rng, sim),
         EventKind::Drop => random_message(rng, flights).map(Event::Drop),
         EventKind::Duplicate => random_message(rng, flights).map(Event::Duplicate),
-        EventKind::Crash => random_node(rng, sim).map(Event::Crash),
+        EventKind::Crash => random_expendable_node(rng, sim).map(Event::Crash),
         EventKind::Restart => first_node_down(sim).map(Event::Restart),
         EventKind::Deliver => random_message(rng, flights).map(Event::Deliver),
     };

@@ -8,7 +8,7 @@
 //! is enough to replay it.
 //!
 //! Before each event, the tables in [`questions`](super::questions) are consulted. Every trap that is set in a question
-//! with exactly one right answer makes a [`Candidate`].
+//! with exactly one right answer makes a [`CandidateCase`].
 
 use super::questions::{ClusterKind, PossibleAnswer, PracticeQuestion, Trap};
 use super::random_events::{EVENTS_PER_RUN, random_event, random_setup};
@@ -40,28 +40,28 @@ pub(super) struct ReadingLimits {
 
 /// A candidate for a case.
 #[derive(Clone, Debug)]
-pub(crate) struct Candidate {
-    pub(crate) setting: &'static ClusterKind,
+pub(crate) struct CandidateCase {
+    pub(crate) cluster_kind: &'static ClusterKind,
     pub(crate) setup: Setup,
     /// The run up to the case.
     pub(crate) earlier_events: Vec<Event>,
     /// The event that the question is about.
     pub(crate) event: Event,
     /// The node that handles the event.
-    pub(crate) me: NodeId,
+    pub(crate) learner_node: NodeId,
     pub(crate) question: &'static PracticeQuestion,
     pub(crate) trap: &'static Trap,
     /// The index of the right answer in the question's table.
-    pub(crate) right: usize,
+    pub(crate) correct_index: usize,
     /// How hard the case is to read. Lower is better.
     pub(crate) complexity: usize,
     /// Whether the protocol really did what the right answer says.
     pub(crate) matches_protocol: bool,
 }
 
-impl Candidate {
+impl CandidateCase {
     pub(super) fn right_answer(&self) -> &'static PossibleAnswer {
-        &self.question.answers[self.right]
+        &self.question.answers[self.correct_index]
     }
 }
 
@@ -71,10 +71,10 @@ pub(super) fn starts_from_scenario(rng: &mut Rng) -> bool {
 }
 
 /// Plays a run, and calls `visit` for each possible case.
-pub(crate) fn play(
+pub(crate) fn visit_candidate_cases(
     setting: &'static ClusterKind,
     seed: u64,
-    visit: &mut dyn FnMut(Candidate),
+    visit: &mut dyn FnMut(CandidateCase),
 ) -> Result<(), Diagnostic> {
     let mut rng = Rng::new(seed);
     let scenario = if starts_from_scenario(&mut rng) { scenarios::draw(&mut rng, setting) } else { None };
@@ -97,7 +97,7 @@ pub(crate) fn play(
         let questions = applicable_questions(setting, &*sim, &event, &flights, DEFAULT_LIMITS);
         let Ok(step) = sim.apply(&event, sim.time()) else { continue };
 
-        if !setting.uses_hidden_rule(&step) {
+        if !setting.uses_unknowable_rule(&step) {
             for question in questions {
                 visit(question.into_candidate(&setup, events.clone(), &event, &step));
             }
@@ -114,7 +114,7 @@ pub(super) fn candidate_in_session(
     event: &Event,
     me: NodeId,
     limits: ReadingLimits,
-) -> Option<Candidate> {
+) -> Option<CandidateCase> {
     let sim = session.cluster();
     let question =
         applicable_questions(setting, sim, event, &sim.messages_in_flight(), limits).into_iter().next()?;
@@ -123,7 +123,7 @@ pub(super) fn candidate_in_session(
     }
 
     let step = sim.fork().apply(event, sim.time()).ok()?;
-    if setting.uses_hidden_rule(&step) {
+    if setting.uses_unknowable_rule(&step) {
         return None;
     }
 
@@ -151,18 +151,18 @@ impl ApplicableQuestion {
         earlier_events: Vec<Event>,
         event: &Event,
         step: &Step,
-    ) -> Candidate {
+    ) -> CandidateCase {
         let node_count = usize::from(setup.config.nodes);
-        let view = NodeView { me: &self.me, event, message: step.message.as_deref(), node_count };
-        Candidate {
-            setting: self.setting,
+        let view = NodeView { node: &self.me, event, message: step.message.as_deref(), node_count };
+        CandidateCase {
+            cluster_kind: self.setting,
             setup: setup.clone(),
             earlier_events,
             event: event.clone(),
-            me: self.me.id,
+            learner_node: self.me.id,
             question: self.question,
             trap: self.trap,
-            right: self.right,
+            correct_index: self.right,
             complexity: self.complexity,
             matches_protocol: self.question.answers[self.right].matches_step(&view, step),
         }
@@ -210,7 +210,7 @@ fn applicable_questions(
 ) -> Vec<ApplicableQuestion> {
     // Reading the nodes is slow, so the cheap checks come first.
     let Some(Arrival { node, message, about }) = Arrival::new(event, flights) else { return Vec::new() };
-    if !setting.questions.iter().any(|question| question.about == about) {
+    if !setting.questions.iter().any(|question| question.event_kind == about) {
         return Vec::new();
     }
 
@@ -221,11 +221,11 @@ fn applicable_questions(
     let Some(complexity) = complexity(sim, flights.len(), limits) else { return Vec::new() };
 
     let node_count = usize::from(sim.config().nodes);
-    let view = NodeView { me: &me, event, message: message.as_deref(), node_count };
+    let view = NodeView { node: &me, event, message: message.as_deref(), node_count };
     let mut applicable = Vec::new();
     for question in setting.questions.iter().filter(|question| question.applies(about, &view)) {
         let Some(right) = question.right_answer(&view) else { continue };
-        for trap in question.set_traps(&view, right) {
+        for trap in question.active_traps(&view, right) {
             applicable.push(ApplicableQuestion {
                 setting,
                 me: me.clone(),

@@ -2,10 +2,10 @@
 //!
 //! Unlike [`random_runs`](super::random_runs), it includes events that would make no good question for a learner.
 
-use super::questions::{ClusterKind, SETTINGS, Trap};
+use super::questions::{CLUSTER_KINDS, ClusterKind, Trap};
 use super::random_events::{EVENTS_PER_RUN, random_event, random_setup};
 use super::random_runs::Arrival;
-use super::rng::{Rng, random_node};
+use super::rng::{Rng, random_expendable_node};
 use super::view::NodeView;
 use crate::catalog::Setup;
 use crate::model::{Diagnostic, Event};
@@ -16,11 +16,11 @@ use crate::sim::{Simulation, Step};
 pub(crate) struct ObservedStep<'a> {
     pub(crate) setup: &'a Setup,
     /// The events before it.
-    pub(crate) events: &'a [Event],
+    pub(crate) earlier_events: &'a [Event],
     /// The cluster before it.
     pub(crate) before: &'a dyn Simulation,
     /// The kind of a message, the name of a timer, or `request`.
-    pub(crate) about: &'static str,
+    pub(crate) event_kind: &'static str,
     pub(crate) step: &'a Step,
     /// The traps of practice questions that are set in this step.
     pub(crate) traps: Vec<&'static Trap>,
@@ -44,7 +44,7 @@ pub(crate) fn walk(
 
         // Clients do not always ask the leader, so each request is also tried at a random node, outside the run.
         if let Event::Request(_, command) = &event
-            && let Some(other) = random_node(&mut rng, &*before)
+            && let Some(other) = random_expendable_node(&mut rng, &*before)
             && let Ok(step) = before.fork().apply(&Event::Request(other, command.clone()), before.time())
         {
             observer.observe(&*before, &step);
@@ -79,7 +79,7 @@ pub(crate) fn walk_session(
 
 /// The basic kind of cluster for a protocol.
 fn first_setting(protocol: &str) -> Result<&'static ClusterKind, Diagnostic> {
-    let setting = SETTINGS.iter().copied().find(|setting| setting.protocol == protocol);
+    let setting = CLUSTER_KINDS.iter().copied().find(|setting| setting.protocol == protocol);
     setting.ok_or_else(|| Diagnostic::from_key("practice.trouble.nothing"))
 }
 
@@ -99,19 +99,26 @@ impl Observer<'_> {
         let Some(arrival) = Arrival::new(event, &before.messages_in_flight()) else { return };
         let me = before.node(arrival.node);
         let node_count = usize::from(self.setup.config.nodes);
-        let view = NodeView { me: &me, event, message: step.message.as_deref(), node_count };
+        let view = NodeView { node: &me, event, message: step.message.as_deref(), node_count };
 
         let mut traps = Vec::new();
         for question in self.setting.questions {
             if question.applies(arrival.about, &view) {
-                traps.extend(question.traps.iter().filter(|trap| (trap.when)(&view)));
+                traps.extend(question.traps.iter().filter(|trap| (trap.applies_when)(&view)));
             }
         }
 
-        let about = match event {
+        let event_kind = match event {
             Event::Timeout(_, timer, _) => timer.name,
             _ => arrival.about,
         };
-        (self.visit)(&ObservedStep { setup: self.setup, events: &self.events, before, about, step, traps });
+        (self.visit)(&ObservedStep {
+            setup: self.setup,
+            earlier_events: &self.events,
+            before,
+            event_kind,
+            step,
+            traps,
+        });
     }
 }

@@ -6,7 +6,7 @@ use crate::sim::Simulation;
 pub(crate) use crate::util::rng::Rng;
 
 /// A random running node. `None` unless a majority would still be running without it.
-pub(crate) fn random_node(rng: &mut Rng, sim: &dyn Simulation) -> Option<NodeId> {
+pub(crate) fn random_expendable_node(rng: &mut Rng, sim: &dyn Simulation) -> Option<NodeId> {
     let up: Vec<NodeId> = sim.config().node_ids().filter(|node| sim.node(*node).up).collect();
     let node = *rng.pick(&up)?;
 
@@ -15,7 +15,7 @@ pub(crate) fn random_node(rng: &mut Rng, sim: &dyn Simulation) -> Option<NodeId>
 }
 
 /// A random running node among those that believe that they lead.
-pub(crate) fn leader(rng: &mut Rng, sim: &dyn Simulation) -> Option<NodeId> {
+pub(crate) fn random_leader(rng: &mut Rng, sim: &dyn Simulation) -> Option<NodeId> {
     let leaders: Vec<NodeId> =
         sim.config().node_ids().filter(|node| is_running_leader(&sim.node(*node))).collect();
     rng.pick(&leaders).copied()

@@ -7,7 +7,7 @@
 use super::case::PracticeCase;
 use super::mastery::MasteryByRule;
 use super::question::Question;
-use super::questions::{ALL_PROTOCOLS, PracticeRule, rules};
+use super::questions::{ALL_PROTOCOLS, PracticeRule, one_node_rules};
 use super::{placement, pool};
 use crate::model::Diagnostic;
 use crate::util::tasks::block_on;
@@ -18,7 +18,7 @@ mod plan;
 pub use plan::AskedCase;
 
 /// Questions per round.
-pub const CASES: usize = 10;
+pub const QUESTIONS_PER_ROUND: usize = 10;
 
 /// A round of practice. Show [`PracticeRound::case`], [record](PracticeRound::record_answer) whether the answer was
 /// right, and continue with the [next case](PracticeRound::advance).
@@ -31,11 +31,11 @@ pub struct PracticeRound {
 impl PracticeRound {
     /// A round about a protocol. The same seed gives the same round.
     pub fn new(seed: u64, protocol: &str, mastery: &MasteryByRule) -> Result<PracticeRound, Diagnostic> {
-        PracticeRound::about(seed, rules(protocol).collect(), mastery, 0)
+        PracticeRound::for_rules(seed, one_node_rules(protocol).collect(), mastery, 0)
     }
 
     /// A round about these rules of one protocol, on this day (counted from 1970).
-    pub fn about(
+    pub fn for_rules(
         seed: u64,
         rules: Vec<PracticeRule>,
         mastery: &MasteryByRule,
@@ -47,22 +47,27 @@ impl PracticeRound {
         Ok(PracticeRound { plan, question })
     }
 
-    /// Like [`PracticeRound::about`], but the question is a placeholder until the first [`PracticeRound::advance_async`].
-    pub(crate) fn planned(
+    /// Like [`PracticeRound::for_rules`], but the question is a placeholder until the first
+    /// [`PracticeRound::advance_async`].
+    pub(crate) fn for_rules_deferred(
         seed: u64,
         rules: Vec<PracticeRule>,
         mastery: &MasteryByRule,
         today: u64,
     ) -> Result<PracticeRound, Diagnostic> {
         let plan = RoundPlan::new(seed, rules, mastery.clone(), today);
-        Ok(PracticeRound { plan, question: Question::Node(pool::placeholder()?) })
+        Ok(PracticeRound { plan, question: Question::AsOneNode(pool::placeholder()?) })
     }
 
     /// The placement test, before its first question is drawn.
-    pub(crate) fn placement(seed: u64) -> Result<PracticeRound, Diagnostic> {
-        let mut round =
-            PracticeRound::planned(seed, rules(ALL_PROTOCOLS).collect(), &MasteryByRule::default(), 0)?;
-        round.plan.is_placement = true;
+    pub(crate) fn placement_test(seed: u64) -> Result<PracticeRound, Diagnostic> {
+        let mut round = PracticeRound::for_rules_deferred(
+            seed,
+            one_node_rules(ALL_PROTOCOLS).collect(),
+            &MasteryByRule::default(),
+            0,
+        )?;
+        round.plan.is_placement_test = true;
         Ok(round)
     }
 
@@ -86,12 +91,13 @@ impl PracticeRound {
     }
 
     /// The rule and the trap of the current case, unless it has been answered.
-    pub(crate) fn unanswered(&self) -> Option<(&'static str, &'static str)> {
+    pub(crate) fn unanswered_rule_and_trap(&self) -> Option<(&'static str, &'static str)> {
         let current = self.plan.asked.last()?;
-        if current.right.is_none() { Some((current.rule, current.trap)) } else { None }
+        if current.was_correct.is_none() { Some((current.rule, current.trap)) } else { None }
     }
 
-    /// Records only whether the answer was right, for screens that call [`PracticeCase::answer`] themselves.
+    /// Records only whether the answer was right, for screens that call [`PracticeCase::consequence_of_answer`]
+    /// themselves.
     pub fn record_answer(&mut self, right: bool) {
         self.plan.record_answer(right);
     }
@@ -119,11 +125,11 @@ impl PracticeRound {
     }
 
     /// The number of questions. In the placement test, a wrong answer lowers it.
-    pub(crate) fn length(&self) -> usize {
-        if self.plan.is_placement {
+    pub(crate) fn question_count(&self) -> usize {
+        if self.plan.is_placement_test {
             placement::questions(&self.plan.placement_answers()).len()
         } else {
-            CASES
+            QUESTIONS_PER_ROUND
         }
     }
 
@@ -134,8 +140,8 @@ impl PracticeRound {
 
     /// Whether the round's last question has been answered.
     pub fn is_over(&self) -> bool {
-        let has_asked_all = self.asked().len() >= self.length();
-        has_asked_all && self.asked().iter().all(|asked| asked.right.is_some())
+        let has_asked_all = self.asked().len() >= self.question_count();
+        has_asked_all && self.asked().iter().all(|asked| asked.was_correct.is_some())
     }
 
     /// All cases so far, the current one last.
@@ -144,11 +150,11 @@ impl PracticeRound {
     }
 
     /// For each rule, the numbers of right answers and of all answers.
-    pub fn score(&self) -> Vec<(&'static str, usize, usize)> {
+    pub fn score_by_rule(&self) -> Vec<(&'static str, usize, usize)> {
         let mut score = Vec::new();
         for rule in self.rules() {
             let cases = self.asked().iter().filter(|asked| asked.rule == rule.name);
-            let results: Vec<bool> = cases.filter_map(|asked| asked.right).collect();
+            let results: Vec<bool> = cases.filter_map(|asked| asked.was_correct).collect();
             if !results.is_empty() {
                 let right_count = results.iter().filter(|is_right| **is_right).count();
                 score.push((rule.name, right_count, results.len()));

@@ -68,7 +68,7 @@ impl StoredScenario {
     fn suits(&self, setting: &ClusterKind) -> bool {
         self.protocol == setting.protocol
             && setting.options.contains(&NO_OPTION)
-            && setting.nodes.contains(&self.nodes)
+            && setting.cluster_sizes.contains(&self.nodes)
     }
 
     /// The scenario with its first `length` events, or `None` if the file has a mistake.

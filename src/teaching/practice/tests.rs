@@ -2,10 +2,13 @@
 
 use super::case::PracticeCase;
 use super::harmful_cases::{Mistake, SHORT_SEARCH_STATES, precomputed_cases};
-use super::questions::{AnswerEffect, ClusterKind, PracticeQuestion, SETTINGS, traps};
-use super::random_runs::{Candidate, play, starts_from_scenario};
+use super::questions::{AnswerEffect, CLUSTER_KINDS, ClusterKind, PracticeQuestion, trap_names};
+use super::random_runs::{CandidateCase, starts_from_scenario, visit_candidate_cases};
 use super::rng::Rng;
-use super::{Aftermath, Consequence, MasteryByRule, NightShift, Pool, Round, SHIFT_LENGTH, all_rules, rules};
+use super::{
+    CasePool, Consequence, MESSAGES_PER_SHIFT, MasteryByRule, NightShift, Round, WrongAnswerOutcome,
+    all_rules, one_node_rules,
+};
 use crate::catalog::protocol;
 use crate::i18n::Language;
 use crate::model::Datum;
@@ -17,9 +20,9 @@ use std::collections::{BTreeMap, BTreeSet};
 /// Plays this many runs of each setting, and counts the traps.
 fn count_traps(runs: u64) -> BTreeMap<&'static str, usize> {
     let mut traps = BTreeMap::new();
-    for setting in SETTINGS {
+    for setting in CLUSTER_KINDS {
         for seed in 0..runs {
-            play(setting, seed, &mut |candidate| {
+            visit_candidate_cases(setting, seed, &mut |candidate| {
                 assert!(candidate.matches_protocol, "{}, seed {seed}: {candidate:#?}", setting.protocol);
                 *traps.entry(candidate.trap.name).or_insert(0) += 1;
             })
@@ -30,7 +33,9 @@ fn count_traps(runs: u64) -> BTreeMap<&'static str, usize> {
 }
 
 fn questions() -> impl Iterator<Item = (&'static str, &'static PracticeQuestion)> {
-    SETTINGS.iter().flat_map(|setting| setting.questions.iter().map(|question| (setting.protocol, *question)))
+    CLUSTER_KINDS
+        .iter()
+        .flat_map(|setting| setting.questions.iter().map(|question| (setting.protocol, *question)))
 }
 
 #[test]
@@ -59,7 +64,7 @@ fn the_true_answer_is_what_the_protocol_does_in_a_few_runs() {
 #[test]
 fn traps_and_answers_name_existing_rules_and_bugs() {
     let mut names = BTreeSet::new();
-    for setting in SETTINGS {
+    for setting in CLUSTER_KINDS {
         let profile = protocol(setting.protocol).unwrap().profile;
         for question in setting.questions {
             for trap in question.traps {
@@ -70,7 +75,8 @@ fn traps_and_answers_name_existing_rules_and_bugs() {
                 for rule in answer.rules {
                     assert!(rule.is_among(profile.rules), "{} is of another protocol", rule.name);
                 }
-                let (AnswerEffect::WithBugs(bugs) | AnswerEffect::LosesData(bugs)) = answer.effect else {
+                let (AnswerEffect::WithBugs(bugs) | AnswerEffect::LosesData(bugs)) = answer.effect_if_wrong
+                else {
                     continue;
                 };
                 assert!(bugs.iter().all(|bug| profile.bug(bug.name).is_some()), "{bugs:?}");
@@ -85,7 +91,7 @@ fn every_question_has_its_sentences_and_none_is_unused() {
     for rule in all_rules("") {
         used.insert(format!("practice.rule.{}", rule.name));
         used.insert(format!("practice.purpose.{}", rule.name));
-        used.extend(traps(rule.name).map(|trap| format!("practice.trap.{trap}")));
+        used.extend(trap_names(rule.name).map(|trap| format!("practice.trap.{trap}")));
     }
     for (protocol, question) in questions() {
         let key = |name: &str| format!("practice.{protocol}.{name}");
@@ -109,7 +115,7 @@ fn is_unused(key: &str, used: &BTreeSet<String>) -> bool {
         return false;
     };
     let is_from_tables = matches!(section, "rule" | "purpose" | "trap")
-        || SETTINGS.iter().any(|setting| setting.protocol == section);
+        || CLUSTER_KINDS.iter().any(|setting| setting.protocol == section);
     let is_optional = name.starts_with("message-") || name.starts_with("keep-");
 
     // An explanation is used if its answer is.
@@ -149,8 +155,8 @@ fn a_night_shift_without_mistakes_ends_without_harm() {
         let right = night.case().correct_index();
         night = night.answer(right);
     }
-    assert!(night.harm().is_none(), "{:?}", night.harm());
-    assert_eq!((night.survived(), night.mistakes()), (SHIFT_LENGTH, 0));
+    assert!(night.violating_run().is_none(), "{:?}", night.violating_run());
+    assert_eq!((night.answered_count(), night.mistakes()), (MESSAGES_PER_SHIFT, 0));
 }
 
 #[test]
@@ -163,12 +169,12 @@ fn heavy_counting_a_vote_from_an_old_term_is_played_as_that_mistake() {
     };
     let name = ["lead", "wait"].into_iter().find(|name| counts(name)).unwrap();
     let index = case.index_of(name).unwrap();
-    let aftermath = Aftermath::of(&case, index);
-    assert!(aftermath.elsewhere.iter().all(|(other, _)| other.trap() == "late-yes"));
+    let aftermath = WrongAnswerOutcome::of(&case, index);
+    assert!(aftermath.in_other_case.iter().all(|(other, _)| other.trap_name() == "late-yes"));
     let history = aftermath.consequence().example_run().unwrap().session.history();
     let bugs = history.moments_to(history.cursor()).map(|moment| moment.event.to_string());
     assert_eq!(bugs.filter(|line| line.starts_with("break")).collect::<Vec<_>>(), ["break late-vote"]);
-    assert_eq!(case.takeaway_after(index).key, "practice.trap.late-yes");
+    assert_eq!(case.takeaway_for_wrong_answer(index).key, "practice.trap.late-yes");
 }
 
 /// A number from an environment variable.
@@ -188,13 +194,13 @@ struct Tally {
 
 /// Tries all wrong answers to this many cases of a protocol.
 fn tally_wrong_answers(protocol: &str, cases: usize) -> Tally {
-    let mut pool = Pool::new(7, rules(protocol).collect());
+    let mut pool = CasePool::new(7, one_node_rules(protocol).collect());
     let mut tally = Tally::default();
     for _ in 0..cases {
-        let case = pool.draw().unwrap();
+        let case = pool.next_case().unwrap();
         for index in (0..case.answers().count()).filter(|index| *index != case.correct_index()) {
-            let Aftermath { here, elsewhere } = Aftermath::of(&case, index);
-            match (&here, elsewhere) {
+            let WrongAnswerOutcome { in_this_case, in_other_case } = WrongAnswerOutcome::of(&case, index);
+            match (&in_this_case, in_other_case) {
                 (Consequence::Harm(_), _) => tally.harmful += 1,
                 (Consequence::Slower(_), _) => tally.slower += 1,
                 (_, Some(_)) => tally.harmful_elsewhere += 1,
@@ -213,7 +219,7 @@ fn heavy_an_entry_of_an_older_term_that_is_committed_by_counting_gets_lost() {
     let mut rng = Rng::new(1);
     let harms = |_| {
         let case = block_on(super::pool::find_case(&mut rng, "commit", "older-term")).unwrap();
-        matches!(case.answer(case.index_of("yes").unwrap()), Consequence::Harm(_))
+        matches!(case.consequence_of_answer(case.index_of("yes").unwrap()), Consequence::Harm(_))
     };
     assert!((0..8).any(harms));
 }
@@ -258,7 +264,7 @@ const GOOD_ENOUGH: Example = Example::Harm { steps: 3 };
 impl Example {
     fn of(consequence: &Consequence) -> Example {
         match consequence {
-            Consequence::Harm(run) => Example::Harm { steps: run.steps() },
+            Consequence::Harm(run) => Example::Harm { steps: run.events_after_answer() },
             Consequence::Slower(run) => {
                 let mut values = run.sentences.iter().flat_map(|text| &text.arguments);
                 let delay = values
@@ -308,11 +314,11 @@ fn is_selected(setting: &ClusterKind, only: &str) -> bool {
 }
 
 /// The first candidate of a run for each question and right answer.
-fn first_candidates(setting: &'static ClusterKind, seed: u64) -> Vec<Candidate> {
+fn first_candidates(setting: &'static ClusterKind, seed: u64) -> Vec<CandidateCase> {
     let mut seen = BTreeSet::new();
     let mut candidates = Vec::new();
-    play(setting, seed, &mut |candidate| {
-        if seen.insert((candidate.question.name, candidate.right)) {
+    visit_candidate_cases(setting, seed, &mut |candidate| {
+        if seen.insert((candidate.question.name, candidate.correct_index)) {
             candidates.push(candidate);
         }
     })
@@ -321,8 +327,8 @@ fn first_candidates(setting: &'static ClusterKind, seed: u64) -> Vec<Candidate> 
 }
 
 /// One mistake for each wrong answer of a candidate.
-fn possible_mistakes(candidate: &Candidate) -> Vec<Mistake<'static>> {
-    let protocol = candidate.setting.protocol;
+fn possible_mistakes(candidate: &CandidateCase) -> Vec<Mistake<'static>> {
+    let protocol = candidate.cluster_kind.protocol;
     let question = candidate.question.name;
     let right = candidate.right_answer().name;
     let wrong_answers = candidate.question.answers.iter().filter(|answer| answer.name != right);
@@ -338,7 +344,7 @@ fn heavy_elsewhere_is_found_again() {
     let mut best_runs: BTreeMap<String, BestRun> = BTreeMap::new();
 
     for seed in (0..runs).filter(|seed| !starts_from_scenario(&mut Rng::new(*seed))) {
-        let settings = SETTINGS.iter().filter(|setting| is_selected(setting, &only));
+        let settings = CLUSTER_KINDS.iter().filter(|setting| is_selected(setting, &only));
         for candidate in settings.flat_map(|setting| first_candidates(setting, seed)) {
             let mut mistakes = possible_mistakes(&candidate);
             mistakes.retain(|mistake| {

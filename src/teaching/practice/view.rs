@@ -8,7 +8,7 @@ use crate::model::{
 
 /// A node just before it handles an event. A field that does not exist reads as nothing, 0, false or an empty set.
 pub(crate) struct NodeView<'a> {
-    pub(crate) me: &'a NodeFacts,
+    pub(crate) node: &'a NodeFacts,
     pub(crate) event: &'a Event,
     /// `None` for requests and timers.
     pub(crate) message: Option<&'a dyn AnyEnvelope>,
@@ -18,11 +18,11 @@ pub(crate) struct NodeView<'a> {
 impl NodeView<'_> {
     /// A fact of the node. It is found by its name, so a condition of Paxos also works for Multi-Paxos.
     pub(crate) fn own_field(&self, field: &Field) -> Datum {
-        self.me.field(field.name).unwrap_or(Datum::Nothing)
+        self.node.field(field.name).unwrap_or(Datum::Nothing)
     }
 
     pub(crate) fn own_number(&self, field: &Field) -> u64 {
-        number(self.me.field(field.name))
+        number_or_zero(self.node.field(field.name))
     }
 
     pub(crate) fn own_nodes(&self, field: &Field) -> NodeSet {
@@ -37,11 +37,11 @@ impl NodeView<'_> {
     }
 
     pub(crate) fn has_role(&self, role: &'static str) -> bool {
-        self.me.field("role") == Some(Datum::Keyword(role))
+        self.node.field("role") == Some(Datum::Keyword(role))
     }
 
     pub(crate) fn log(&self) -> Log {
-        self.me.log().unwrap_or_default()
+        self.node.log().unwrap_or_default()
     }
 
     /// A field of the message, by its name in traces.
@@ -50,7 +50,7 @@ impl NodeView<'_> {
     }
 
     pub(crate) fn message_number(&self, name: &str) -> u64 {
-        number(Some(self.message_field(name)))
+        number_or_zero(Some(self.message_field(name)))
     }
 
     pub(crate) fn message_flag(&self, name: &str) -> bool {
@@ -62,7 +62,7 @@ impl NodeView<'_> {
     }
 
     /// The log entries in the message.
-    pub(crate) fn entries(&self) -> Entries {
+    pub(crate) fn message_entries(&self) -> Entries {
         if let Datum::Entries(entries) = self.message_field("entries") {
             entries
         } else {
@@ -91,7 +91,7 @@ impl NodeView<'_> {
 }
 
 /// The number in a field, or 0 if it holds none.
-pub(crate) fn number(datum: Option<Datum>) -> u64 {
+pub(crate) fn number_or_zero(datum: Option<Datum>) -> u64 {
     if let Some(Datum::Number(number)) = datum { number } else { 0 }
 }
 

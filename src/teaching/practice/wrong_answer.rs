@@ -3,7 +3,8 @@
 //! The node does what the learner said, using injected bugs that are enabled only for this step. Then all nodes follow
 //! the protocol again. A bounded search looks for the shortest run that violates a guarantee. If there is none, the
 //! scheduler continues both this run and the one with the right answer, to see whether the mistake causes a delay. If
-//! it does not, [`elsewhere`](super::elsewhere) finds another case in which the same mistake does harm.
+//! it does not, [`other_case_with_harm`](super::other_case_with_harm) finds another case in which the same mistake does
+//! harm.
 //!
 //! A *case* is the question that was answered, with the run up to it. Its *objective* is the progress by which a delay
 //! is measured, such as the election of a leader.
@@ -29,11 +30,11 @@ const MIN_DELAY_MS: u64 = 5;
 impl PracticeCase {
     /// The consequence of an answer by its index. For a wrong one this takes up to a third of a second: use a
     /// [thread](crate::util::background::Background) where a screen must not freeze.
-    pub fn answer(&self, index: usize) -> Consequence {
+    pub fn consequence_of_answer(&self, index: usize) -> Consequence {
         self.answer_within(index, MAX_STATES)
     }
 
-    /// Like [`PracticeCase::answer`], with a limit on the number of states.
+    /// Like [`PracticeCase::consequence_of_answer`], with a limit on the number of states.
     pub(super) fn answer_within(&self, index: usize, states: u64) -> Consequence {
         block_on(self.answer_async(index, states))
     }
@@ -41,7 +42,7 @@ impl PracticeCase {
     /// The async version, which yields regularly for hosts without threads.
     pub(super) async fn answer_async(&self, index: usize, states: u64) -> Consequence {
         if index == self.correct_index() {
-            return Consequence::Right;
+            return Consequence::AnswerIsCorrect;
         }
         consequence_of(self, self.effect_of(index), states).await
     }
@@ -55,7 +56,7 @@ fn harmless(example: ExampleRun, key: &'static str) -> Consequence {
 /// The consequence of a wrong answer with this effect.
 async fn consequence_of(case: &PracticeCase, effect: AnswerEffect, max_states: u64) -> Consequence {
     let mut example = ExampleRun::before_answer(case);
-    if let AnswerEffect::Described(key) = effect {
+    if let AnswerEffect::OnlyDescribed(key) = effect {
         return harmless(example, key);
     }
 
@@ -69,8 +70,8 @@ async fn consequence_of(case: &PracticeCase, effect: AnswerEffect, max_states: u
     }
 
     // 2. Look for a violation.
-    if let Some(events) = events_to_harm(case.setting(), effect, &example, max_states).await {
-        return harmful(example, &events, case.setting());
+    if let Some(events) = events_to_harm(case.cluster_kind(), effect, &example, max_states).await {
+        return harmful(example, &events, case.cluster_kind());
     }
 
     // 3. Look for a delay.
@@ -84,13 +85,13 @@ async fn events_to_harm(
     example: &ExampleRun,
     max_states: u64,
 ) -> Option<Vec<Event>> {
-    if setting.immediate_harm.is_some_and(|harm| example.satisfies(harm)) {
+    if setting.immediate_harm_condition.is_some_and(|harm| example.satisfies(harm)) {
         return Some(Vec::new());
     }
     if !can_harm(setting, effect) {
         return None;
     }
-    search_for_harm(&example.session, setting.harm, max_states).await
+    search_for_harm(&example.session, setting.harm_condition, max_states).await
 }
 
 /// The consequence of an answer after which these events do harm.
@@ -108,13 +109,13 @@ fn harmful(mut example: ExampleRun, events: &[Event], setting: &ClusterKind) -> 
 
 /// The cluster after the right answer. If the wrong answer involves a restart, so does this run, to be comparable.
 fn play_right_answer(case: &PracticeCase, wrong_effect: AnswerEffect) -> Option<Box<dyn Simulation>> {
-    let mut sim = case.session().cluster().fork();
+    let mut sim = case.run_before().cluster().fork();
     let now = sim.time();
     sim.apply(case.event(), now).ok()?;
 
     if matches!(wrong_effect, AnswerEffect::LosesData(_) | AnswerEffect::NotPersisted) {
-        sim.apply(&Event::Crash(case.me()), now).ok()?;
-        sim.apply(&Event::Restart(case.me()), now).ok()?;
+        sim.apply(&Event::Crash(case.learner_node()), now).ok()?;
+        sim.apply(&Event::Restart(case.learner_node()), now).ok()?;
     }
     Some(sim)
 }
@@ -128,12 +129,12 @@ fn measure_delay(
 ) -> Consequence {
     // An ignored request is not part of the run, so an earlier client's request would be measured instead.
     let is_ignored_request =
-        effect == AnswerEffect::Nothing && matches!(case.event(), Event::Request(..) | Event::Read(..));
+        effect == AnswerEffect::IgnoresEvent && matches!(case.event(), Event::Request(..) | Event::Read(..));
     let wrong_time =
         if is_ignored_request { None } else { time_of_objective(example.session.cluster(), case) };
     let right_time = time_of_objective(right_run, case);
 
-    let delay_key = case.objective().text_key;
+    let delay_key = case.objective().delay_text_key;
     let text = match (wrong_time, right_time) {
         (Some(wrong_time), Some(right_time)) if wrong_time >= right_time + MIN_DELAY_MS => {
             UiText::plain(delay_key).with("time", wrong_time - right_time)
@@ -144,7 +145,7 @@ fn measure_delay(
         }
         // The wrong answer is hardly slower, or the right one does not reach the objective either.
         (Some(_), Some(_)) | (_, None) => {
-            let could_harm = can_harm(case.setting(), effect);
+            let could_harm = can_harm(case.cluster_kind(), effect);
             let key = if could_harm { "practice.lucky.nothing" } else { "practice.lucky.lost" };
             return harmless(example, key);
         }
@@ -158,7 +159,7 @@ fn measure_delay(
 /// Whether the answer can violate a guarantee. Ignoring a message cannot, because the network could have dropped it.
 pub(super) fn can_harm(setting: &ClusterKind, effect: AnswerEffect) -> bool {
     match effect {
-        AnswerEffect::Right | AnswerEffect::Nothing | AnswerEffect::Described(_) => false,
+        AnswerEffect::SameAsCorrect | AnswerEffect::IgnoresEvent | AnswerEffect::OnlyDescribed(_) => false,
         AnswerEffect::WithBugs(bugs) | AnswerEffect::LosesData(bugs) => {
             bugs.iter().any(|bug| has_counterexample(setting, bug))
         }
@@ -208,7 +209,7 @@ pub(super) async fn search_for_harm(session: &Session, harm: &str, max_states: u
             search.advance(states_per_slice(max_states)).ok()?;
             yield_now().await;
         }
-        if let Some(events) = search.found() {
+        if let Some(events) = search.found_events() {
             return Some(events);
         }
     }
@@ -220,7 +221,7 @@ fn time_of_objective(from: &dyn Simulation, case: &PracticeCase) -> Option<u64> 
     let message = case.message().map(|message| &**message as &dyn AnyEnvelope);
     let mut sim = from.fork();
     while sim.time() < from.time() + OBSERVATION_MS {
-        if (case.objective().reached)(&*sim, case.me(), message) {
+        if (case.objective().is_achieved)(&*sim, case.learner_node(), message) {
             return Some(sim.time());
         }
         let (event, time) = sim.next_event()?;

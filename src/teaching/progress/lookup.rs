@@ -55,10 +55,10 @@ impl Progress {
         } else if let Some(kept) = self.lessons.get_mut(&earlier.name) {
             // Otherwise its results would return after a reset of this lesson.
             let name = lesson.record_name();
-            let mut names = kept.list(CARRIED_TO).unwrap_or_default();
+            let mut names = kept.id_list(CARRIED_TO).unwrap_or_default();
             names.push(&name);
             let names = names.into();
-            kept.others.insert(CARRIED_TO.into(), names);
+            kept.other_keys.insert(CARRIED_TO.into(), names);
         }
     }
 
@@ -86,20 +86,20 @@ impl Progress {
 impl EarlierRecord {
     /// `None` unless the lesson has more than half of the texts that the learner has seen, or else half of the ids.
     fn matching(name: &str, record: &LessonRecord, lesson: &Lesson) -> Option<EarlierRecord> {
-        if record.list(CARRIED_TO).is_some_and(|names| names.contains(&&*lesson.record_name())) {
+        if record.id_list(CARRIED_TO).is_some_and(|names| names.contains(&&*lesson.record_name())) {
             return None;
         }
 
         let mut record = record.clone();
-        record.others.remove(CARRIED_TO);
+        record.other_keys.remove(CARRIED_TO);
         let built_in = library::library().iter().find(|card| card.id == name).map(|card| card.lesson());
         // The record of a built-in lesson stores no hashes.
         if let Some(original) = built_in.as_ref().filter(|original| has_tasks_of(&record, original)) {
-            record.note_hashes(original);
+            record.record_task_hashes(original);
         }
 
         let name = name.to_string();
-        let Some(seen_texts) = record.hash_count() else {
+        let Some(seen_texts) = record.task_hash_count() else {
             let is_renamed = built_in.is_none();
             return has_tasks_of(&record, lesson).then_some(EarlierRecord {
                 name,
@@ -110,7 +110,7 @@ impl EarlierRecord {
             });
         };
 
-        let same_tasks = lesson.tasks.iter().filter(|task| record.has_text_of(task));
+        let same_tasks = lesson.tasks.iter().filter(|task| record.has_seen_same_text(task));
         let same_ids: BTreeSet<&str> = same_tasks.map(|task| task.id.get_ref().as_str()).collect();
         if 2 * same_ids.len() <= seen_texts {
             return None;
@@ -118,18 +118,20 @@ impl EarlierRecord {
 
         let mut carried = record.clone();
         carried.retain_tasks(|task| same_ids.contains(task));
-        let first_new =
-            lesson.tasks.iter().position(|task| task.kind != TaskKind::Read && !record.has_text_of(task));
+        let first_new = lesson
+            .tasks
+            .iter()
+            .position(|task| task.kind != TaskKind::Read && !record.has_seen_same_text(task));
         if let Some(first_new) = first_new {
             carried.finished = false;
-            carried.known = false;
+            carried.known_from_test = false;
             // A learner who was past that task starts over, and keeps the other results.
-            carried.task.take_if(|task| lesson.task(task).is_none_or(|index| index > first_new));
+            carried.task.take_if(|task| lesson.task_index(task).is_none_or(|index| index > first_new));
         }
 
         let is_renamed = built_in.is_none() && first_new.is_none() && carried == record;
-        carried.note_hashes(lesson);
-        let has_all_texts = same_ids.len() == seen_texts && carried.hash_count() == Some(seen_texts);
+        carried.record_task_hashes(lesson);
+        let has_all_texts = same_ids.len() == seen_texts && carried.task_hash_count() == Some(seen_texts);
         Some(EarlierRecord { name, carried, is_renamed, has_all_texts, same_texts: Some(same_ids.len()) })
     }
 }

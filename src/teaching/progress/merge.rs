@@ -3,14 +3,14 @@
 
 use super::record::{END, LessonRecord, Progress, lesson_id};
 use crate::teaching::lesson::library;
-use crate::teaching::lesson::mission::saved::{better_mission, is_further_mission};
+use crate::teaching::lesson::mission::saved::{better_mission, has_come_further};
 use crate::teaching::lesson::record::MISSION_PREFIX;
 use crate::teaching::practice::{Mastery, MasteryByRule};
 
 impl Progress {
     /// Adds the results of another copy. Where both have an answer to the same question, this one keeps its own.
     pub fn merge(&mut self, other: Progress) {
-        self.merge_practice(other.practice());
+        self.merge_practice(other.practice_mastery());
         for (name, record) in other.lessons {
             let existing = self.lessons.remove(&name).unwrap_or_default();
             let merged = merge_lesson(&name, existing, record);
@@ -23,7 +23,7 @@ impl Progress {
         if other.rules.is_empty() {
             return;
         }
-        let mut practice = self.practice();
+        let mut practice = self.practice_mastery();
         for (rule, mastery) in other.rules {
             let existing = practice.rules.remove(&rule).unwrap_or_default();
             practice.rules.insert(rule, merge_mastery(existing, mastery));
@@ -45,21 +45,21 @@ impl LessonRecord {
 pub(super) fn merge_lesson(name: &str, mut preferred: LessonRecord, mut other: LessonRecord) -> LessonRecord {
     // Questions that were offered only in the other copy came too late for a learner who has finished the lesson.
     match (preferred.finished, other.finished) {
-        (true, false) => other = other.without_offered(),
-        (false, true) => preferred = preferred.without_offered(),
+        (true, false) => other = other.without_offered_questions(),
+        (false, true) => preferred = preferred.without_offered_questions(),
         _ => {}
     }
 
     let mut merged = preferred;
-    merged.merge_offered(&other);
+    merged.merge_offered_questions(&other);
     if is_further(name, &other, &merged) {
         merged.task = other.task;
     }
 
     merged.finished |= other.finished;
-    merged.known |= other.known;
+    merged.known_from_test |= other.known_from_test;
     // The best run is the one with the fewest events.
-    merged.best = [merged.best, other.best].into_iter().flatten().min();
+    merged.fewest_events = [merged.fewest_events, other.fewest_events].into_iter().flatten().min();
 
     for (task, count) in other.hints {
         let seen = merged.hints.entry(task).or_default();
@@ -68,12 +68,12 @@ pub(super) fn merge_lesson(name: &str, mut preferred: LessonRecord, mut other: L
     for (task, answer) in other.answers {
         merged.add_answer(&task, &answer);
     }
-    for (key, value) in other.others {
-        let value = match merged.others.remove(&key) {
+    for (key, value) in other.other_keys {
+        let value = match merged.other_keys.remove(&key) {
             Some(kept) if key.starts_with(MISSION_PREFIX) => better_mission(kept, value),
             kept => kept.unwrap_or(value),
         };
-        merged.others.insert(key, value);
+        merged.other_keys.insert(key, value);
     }
     merged
 }
@@ -81,9 +81,9 @@ pub(super) fn merge_lesson(name: &str, mut preferred: LessonRecord, mut other: L
 /// Merges the record of a visit to a lesson with the stored one, whose answers came first.
 pub(super) fn merge_visit(name: &str, mut visit: LessonRecord, mut stored: LessonRecord) -> LessonRecord {
     if stored.finished {
-        visit = visit.without_offered();
+        visit = visit.without_offered_questions();
     }
-    visit.merge_offered(&stored);
+    visit.merge_offered_questions(&stored);
     stored.update_task_order(&visit);
 
     for (task, answer) in std::mem::take(&mut visit.answers) {
@@ -91,10 +91,12 @@ pub(super) fn merge_visit(name: &str, mut visit: LessonRecord, mut stored: Lesso
     }
 
     // Here the plays of a mission were counted together, so the learner's latest one stays even if it is not the best.
-    visit.others.retain(|key, value| {
-        !stored.others.get(key).is_some_and(|kept| is_further_mission(key, kept, value))
+    visit.other_keys.retain(|key, value| {
+        !stored.other_keys.get(key).is_some_and(|kept| has_come_further(key, kept, value))
     });
-    stored.others.retain(|key, _| !(key.starts_with(MISSION_PREFIX) && visit.others.contains_key(key)));
+    stored
+        .other_keys
+        .retain(|key, _| !(key.starts_with(MISSION_PREFIX) && visit.other_keys.contains_key(key)));
     merge_lesson(name, visit, stored)
 }
 
@@ -123,7 +125,7 @@ fn is_further(record_name: &str, record: &LessonRecord, other: &LessonRecord) ->
 
     // An incident has no card.
     let Ok(lesson) = library::lesson(lesson_id(record_name)) else { return false };
-    lesson.record_name() == record_name && lesson.task(task) > lesson.task(other_task)
+    lesson.record_name() == record_name && lesson.task_index(task) > lesson.task_index(other_task)
 }
 
 /// Takes the streak from the copy that was practiced last, but only a mistake on a later day ends a mastery. The copies
@@ -133,12 +135,12 @@ fn merge_mastery(existing: Mastery, other: Mastery) -> Mastery {
     let asked = existing.asked.max(other.asked);
 
     // On the same day, the copy with more answers is the later one.
-    let is_other_later = (other.day, other.asked) > (existing.day, existing.asked);
+    let is_other_later = (other.last_asked_day, other.asked) > (existing.last_asked_day, existing.asked);
     let (earlier, later) = if is_other_later { (existing, other) } else { (other, existing) };
-    let day = later.day;
+    let last_asked_day = later.last_asked_day;
 
-    let has_mistake = later.streak == 0 || !later.missed.is_empty();
-    let is_forgotten = has_mistake && later.day > earlier.day;
+    let has_mistake = later.streak == 0 || !later.missed_traps.is_empty();
+    let is_forgotten = has_mistake && later.last_asked_day > earlier.last_asked_day;
     let keeps_earlier = earlier.is_mastered() && !later.is_mastered() && !is_forgotten;
-    Mastery { right, asked, day, ..if keeps_earlier { earlier } else { later } }
+    Mastery { right, asked, last_asked_day, ..if keeps_earlier { earlier } else { later } }
 }

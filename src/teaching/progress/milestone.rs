@@ -4,7 +4,7 @@ use super::course::CourseProgress;
 use super::record::Progress;
 use super::score::{Score, Scores};
 use crate::i18n::{Language, MessageCatalog};
-use crate::teaching::lesson::course::{self, Next};
+use crate::teaching::lesson::course::{self, NextInCourse};
 use crate::teaching::lesson::library::LessonCard;
 use crate::teaching::lesson::sheet::{SheetItem, TextRole};
 use crate::util::text::join;
@@ -22,7 +22,7 @@ pub(crate) struct Milestone {
 impl Progress {
     /// `None` unless the record with this name belongs to a lesson of the course.
     pub(crate) fn milestone(&self, record_name: &str) -> Option<Milestone> {
-        let lesson = course::route().find(|card| card.id == record_name)?;
+        let lesson = course::course_lessons().find(|card| card.id == record_name)?;
         let score = Score::of_lesson(lesson, self.lessons.get(record_name)?);
         let course = self.course();
         let final_scores = course.remaining().next().is_none().then(|| self.scores());
@@ -31,26 +31,29 @@ impl Progress {
 }
 
 impl Milestone {
-    pub fn page(&self, next: Option<Next>, language: Language) -> Vec<SheetItem> {
+    pub fn page(&self, next: Option<NextInCourse>, language: Language) -> Vec<SheetItem> {
         let catalog = language.catalog();
-        let result = self.completion(catalog).unwrap_or_else(|| self.lesson_result(catalog));
+        let result = self.completion_sentence(catalog).unwrap_or_else(|| self.lesson_result(catalog));
         let parts = course::parts().into_iter().map(|part| self.dots(part, catalog));
-        let progress = join(parts.chain([self.position(catalog)]), "   ");
+        let progress = join(parts.chain([self.lessons_done_text(catalog)]), "   ");
 
         let mut items = vec![
-            SheetItem::marked(TextRole::Right, result),
+            SheetItem::with_role_marker(TextRole::CorrectOption, result),
             SheetItem::plain(TextRole::Explanation, progress),
         ];
-        items.extend(self.rules(language));
-        if let Some(lesson @ Next::Lesson(_)) = next {
-            items.push(SheetItem::marked(TextRole::Condition(false), lesson.announcement(catalog)));
+        items.extend(self.learned_rules(language));
+        if let Some(lesson @ NextInCourse::Lesson(_)) = next {
+            items.push(SheetItem::with_role_marker(
+                TextRole::Condition { is_met: false },
+                lesson.button_text(catalog),
+            ));
         }
         items
     }
 
     /// The sentence that calls the course complete, if it is.
-    pub fn completion(&self, catalog: &MessageCatalog) -> Option<String> {
-        self.final_scores.as_ref().map(|scores| scores.completion(catalog))
+    pub fn completion_sentence(&self, catalog: &MessageCatalog) -> Option<String> {
+        self.final_scores.as_ref().map(|scores| scores.completion_sentence(catalog))
     }
 
     fn lesson_result(&self, catalog: &MessageCatalog) -> String {
@@ -61,21 +64,26 @@ impl Milestone {
     }
 
     /// How many lessons of the course are done. The parts can be taken in any order, so lessons have no fixed numbers.
-    pub fn position(&self, catalog: &MessageCatalog) -> String {
-        let done = course::route().filter(|card| self.is_done(card)).count();
-        catalog.fill("course.done", &[("done", done.into()), ("count", course::route().count().into())])
+    pub fn lessons_done_text(&self, catalog: &MessageCatalog) -> String {
+        let done = course::course_lessons().filter(|card| self.is_done(card)).count();
+        catalog
+            .fill("course.done", &[("done", done.into()), ("count", course::course_lessons().count().into())])
     }
 
     /// A heading, and the rule of each lesson of the part that is done.
-    pub fn rules(&self, language: Language) -> Vec<SheetItem> {
+    pub fn learned_rules(&self, language: Language) -> Vec<SheetItem> {
         let part = self.lesson.chapter;
         let mut items = vec![SheetItem::plain(
             TextRole::Important,
             language.catalog().get(&format!("course.rules-{part}")),
         )];
         for card in course::lessons_of(part).filter(|card| self.is_done(card)) {
-            let tone = if card.id == self.lesson.id { TextRole::NewRule } else { TextRole::Condition(true) };
-            items.push(SheetItem::marked(tone, card.rule(language)));
+            let tone = if card.id == self.lesson.id {
+                TextRole::NewRule
+            } else {
+                TextRole::Condition { is_met: true }
+            };
+            items.push(SheetItem::with_role_marker(tone, card.takeaway_rule(language)));
         }
         items
     }

@@ -15,7 +15,7 @@ use std::collections::BTreeMap;
 pub const SCHEMA: i64 = 1;
 
 /// The catalog key of the error for an invalid progress file.
-pub const DAMAGED: &str = "kept.unreadable";
+pub const DAMAGED_FILE_KEY: &str = "kept.unreadable";
 
 /// The last line of the file. Writes are atomic, but a truncated copy could still be valid TOML.
 const END_MARKER: &str = "# The end. Without this line, the file counts as cut off.";
@@ -34,7 +34,7 @@ pub struct Progress {
     pub lessons: BTreeMap<String, LessonRecord>,
     /// All other keys, including those written by other versions.
     #[serde(flatten)]
-    pub others: toml::Table,
+    pub other_keys: toml::Table,
 }
 
 /// The key of the practice results. They are parsed on use, so that an error in them spares the rest of the file.
@@ -42,8 +42,8 @@ const PRACTICE: &str = "practice";
 
 impl Progress {
     /// The practice results. They count as empty if they cannot be read.
-    pub fn practice(&self) -> MasteryByRule {
-        match self.others.get(PRACTICE) {
+    pub fn practice_mastery(&self) -> MasteryByRule {
+        match self.other_keys.get(PRACTICE) {
             Some(table) => table.clone().try_into().unwrap_or_default(),
             None => MasteryByRule::default(),
         }
@@ -52,18 +52,18 @@ impl Progress {
     /// Replaces the practice results.
     pub(super) fn set_practice(&mut self, mastery_by_rule: &MasteryByRule) {
         let table = toml::Value::try_from(mastery_by_rule).expect("numbers and names can be written");
-        self.others.insert(PRACTICE.into(), table);
+        self.other_keys.insert(PRACTICE.into(), table);
     }
 
     /// Whether a lesson was begun or a rule practiced.
     pub(crate) fn has_results(&self) -> bool {
-        !self.lessons.is_empty() || !self.practice().rules.is_empty()
+        !self.lessons.is_empty() || !self.practice_mastery().rules.is_empty()
     }
 
     /// Deletes all results.
     pub(crate) fn forget(&mut self) {
         self.lessons.clear();
-        self.others.remove(PRACTICE);
+        self.other_keys.remove(PRACTICE);
     }
 
     /// Parses a progress file. Fails if it is truncated, invalid, or from a newer version.
@@ -122,14 +122,14 @@ impl Progress {
     }
 
     /// Serializes the progress as the contents of `progress.toml`.
-    pub fn text(&self) -> String {
+    pub fn to_toml(&self) -> String {
         let table = toml::to_string(self).expect("names, numbers and what was read as TOML can be written");
         format!("schema = {SCHEMA}\n{table}\n{END_MARKER}\n")
     }
 
     /// Serializes the progress, preserving the comments of the existing file.
     pub(super) fn text_with_comments(&self, old: &str) -> String {
-        let text = comments::update_preserving_comments(old, &self.text());
+        let text = comments::update_preserving_comments(old, &self.to_toml());
         if is_complete(&text) { text } else { format!("{text}\n{END_MARKER}\n") }
     }
 }
@@ -153,7 +153,7 @@ pub(crate) fn looks_like_progress(text: &str) -> bool {
 
 /// The error for an invalid file. `cause` is a catalog key.
 fn damaged(cause: &'static str, line: usize) -> UiText {
-    UiText::plain(DAMAGED)
+    UiText::plain(DAMAGED_FILE_KEY)
         .of_kind(ErrorKind::ProgressDamaged)
         .with("kind", UiText::plain(cause))
         .with("line", line)
@@ -170,11 +170,11 @@ mod tests {
 
     #[test]
     fn a_file_that_is_cut_off_anywhere_keeps_its_whole_tables_and_gains_no_other_value() {
-        let mut record = LessonRecord { finished: true, best: Some(16), ..LessonRecord::default() };
-        record.answer("guess", "n1", true);
+        let mut record = LessonRecord { finished: true, fewest_events: Some(16), ..LessonRecord::default() };
+        record.set_answer("guess", "n1", true);
         let names = ["own/多数派", "own/第二周"];
         let lessons = names.map(|name| (name.to_string(), record.clone())).into();
-        let text = Progress { lessons, ..Progress::default() }.text();
+        let text = Progress { lessons, ..Progress::default() }.to_toml();
         let ends: Vec<usize> = text.match_indices("right = true").map(|(at, line)| at + line.len()).collect();
 
         for cut in 0..text.trim_end().len() {
@@ -184,7 +184,7 @@ mod tests {
             }
             for (name, part) in &left {
                 assert!(
-                    names.contains(&name.as_str()) && part.best.is_none_or(|best| best == 16),
+                    names.contains(&name.as_str()) && part.fewest_events.is_none_or(|best| best == 16),
                     "{left:?}"
                 );
             }

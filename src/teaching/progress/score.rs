@@ -19,10 +19,10 @@ use crate::teaching::lesson::sheet::{SheetItem, TextRole};
 pub(crate) struct Score {
     pub answered: usize,
     /// The questions that were answered correctly at the first attempt.
-    pub right: usize,
+    pub right_at_first: usize,
     pub corrected: usize,
     /// The guesses that were answered.
-    pub guesses: usize,
+    pub unscored_guesses: usize,
     /// The exercises and missions that were solved.
     solved: usize,
     /// The questions that were left out in finished lessons.
@@ -30,7 +30,7 @@ pub(crate) struct Score {
     /// The missions that were left out in finished lessons.
     unsolved: usize,
     /// The questions to ask again, in the order of the course.
-    pub missed: Vec<QuestionId>,
+    pub missed_questions: Vec<QuestionId>,
 }
 
 impl Score {
@@ -39,16 +39,16 @@ impl Score {
         let mut score = Score { solved: record.solved_count(), ..Score::default() };
         for (_, answer) in record.answers.iter().filter(|(task, _)| !is_guess(task)) {
             score.answered += 1;
-            score.right += usize::from(answer.right);
+            score.right_at_first += usize::from(answer.right);
             score.corrected += usize::from(answer.is_corrected());
         }
-        score.guesses = record.answers.len() - score.answered;
+        score.unscored_guesses = record.answers.len() - score.answered;
         score
     }
 
     pub(super) fn of_lesson(card: &'static LessonCard, record: &LessonRecord) -> Score {
-        let mut score = Score::of_answers(record, |task| card.is_guess(task));
-        for question in card.question_ids().filter(|question| !card.is_guess(question)) {
+        let mut score = Score::of_answers(record, |task| card.is_unscored_guess(task));
+        for question in card.question_ids().filter(|question| !card.is_unscored_guess(question)) {
             let answer = record.answers.get(question);
             let is_wrong = answer.is_some_and(|answer| !answer.right && !answer.is_corrected());
             let is_left_out =
@@ -56,7 +56,7 @@ impl Score {
 
             score.unanswered += usize::from(is_left_out);
             if is_wrong || is_left_out {
-                score.missed.push((card, question.into()));
+                score.missed_questions.push((card, question.into()));
             }
         }
 
@@ -69,13 +69,13 @@ impl Score {
 
     fn add(&mut self, other: &Score) {
         self.answered += other.answered;
-        self.right += other.right;
+        self.right_at_first += other.right_at_first;
         self.corrected += other.corrected;
-        self.guesses += other.guesses;
+        self.unscored_guesses += other.unscored_guesses;
         self.solved += other.solved;
         self.unanswered += other.unanswered;
         self.unsolved += other.unsolved;
-        self.missed.extend_from_slice(&other.missed);
+        self.missed_questions.extend_from_slice(&other.missed_questions);
     }
 
     /// Whether there is nothing to score.
@@ -87,7 +87,7 @@ impl Score {
     pub fn text(&self, catalog: &MessageCatalog) -> Option<String> {
         let mut phrases = Vec::new();
         if self.answered > 0 {
-            let values = [("right", self.right.into()), ("count", self.answered.into())];
+            let values = [("right", self.right_at_first.into()), ("count", self.answered.into())];
             phrases.push(catalog.fill("course.answers", &values));
         }
 
@@ -110,11 +110,11 @@ impl Score {
     /// The [text](Score::text) of a total, which says why it has fewer answers than the learner has given.
     fn text_of_total(&self, catalog: &MessageCatalog) -> Option<String> {
         let score = self.text(catalog)?;
-        if self.guesses == 0 {
+        if self.unscored_guesses == 0 {
             return Some(score);
         }
 
-        let guesses = catalog.fill("course.guesses", &[("count", self.guesses.into())]);
+        let guesses = catalog.fill("course.guesses", &[("count", self.unscored_guesses.into())]);
         Some(catalog.fill("course.results", &[("first", score.into()), ("second", guesses.into())]))
     }
 }
@@ -142,7 +142,7 @@ impl LessonScore {
             }
             None => title,
         };
-        SheetItem::marked(TextRole::Condition(!status.is_open()), text)
+        SheetItem::with_role_marker(TextRole::Condition { is_met: !status.is_still_to_take() }, text)
     }
 }
 
@@ -161,8 +161,8 @@ impl Scores {
     }
 
     /// The page that ends a part: its score, and that of each lesson.
-    pub fn page(&self, part: &str, catalog: &MessageCatalog) -> Vec<SheetItem> {
-        let mut items = vec![SheetItem::plain(TextRole::Earlier, course::section_title(part, catalog))];
+    pub fn part_score_page(&self, part: &str, catalog: &MessageCatalog) -> Vec<SheetItem> {
+        let mut items = vec![SheetItem::plain(TextRole::EarlierText, course::section_title(part, catalog))];
 
         if let Some(score) = self.total(Some(part)).text_of_total(catalog) {
             items.push(SheetItem::plain(
@@ -177,7 +177,7 @@ impl Scores {
     }
 
     /// The only sentence that calls the course complete. It includes the score, if there is one.
-    pub fn completion(&self, catalog: &MessageCatalog) -> String {
+    pub fn completion_sentence(&self, catalog: &MessageCatalog) -> String {
         match self.total(None).text_of_total(catalog) {
             Some(score) => catalog.fill("course.complete-scored", &[("score", score.into())]),
             None => catalog.get("course.complete").into(),
@@ -188,7 +188,7 @@ impl Scores {
 impl Progress {
     pub(crate) fn scores(&self) -> Scores {
         let mut lessons = Vec::new();
-        for (card, status) in self.lessons_with_status().filter(|(card, _)| course::is_on_route(&card.id)) {
+        for (card, status) in self.lessons_with_status().filter(|(card, _)| course::is_in_course(&card.id)) {
             let score = self.lessons.get(&card.id).map(|record| Score::of_lesson(card, record));
             lessons.push(LessonScore { card, status, score: score.unwrap_or_default() });
         }

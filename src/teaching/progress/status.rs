@@ -4,9 +4,9 @@
 //! results in one lesson. A *placement test* lets learners skip the lessons that they already know.
 
 use super::record::{LessonRecord, Progress};
-use crate::teaching::lesson::course::Next;
+use crate::teaching::lesson::course::NextInCourse;
 use crate::teaching::lesson::library::{LessonCard, library};
-use crate::teaching::practice::{Rule, rule};
+use crate::teaching::practice::{Rule, one_node_rule};
 use strum::IntoStaticStr;
 
 /// How far the learner has come in a lesson.
@@ -30,13 +30,13 @@ impl LessonStatus {
         match record {
             Some(record) if record.finished => LessonStatus::Finished,
             Some(record) if record.task.is_some() => LessonStatus::Begun,
-            Some(record) if record.known => LessonStatus::Known,
+            Some(record) if record.known_from_test => LessonStatus::Known,
             _ => LessonStatus::New,
         }
     }
 
     /// Whether the learner has yet to take the lesson.
-    pub(crate) fn is_open(self) -> bool {
+    pub(crate) fn is_still_to_take(self) -> bool {
         matches!(self, LessonStatus::New | LessonStatus::Begun)
     }
 
@@ -91,7 +91,11 @@ pub(crate) fn lesson_of_rule(rule: Rule) -> Option<&'static LessonCard> {
 
 /// The rules for one node that a lesson teaches.
 pub(crate) fn rules_of_lesson(lesson: &str) -> Vec<Rule> {
-    LESSON_OF_RULE.iter().filter(|(_, id)| *id == lesson).filter_map(|(name, _)| rule(name)).collect()
+    LESSON_OF_RULE
+        .iter()
+        .filter(|(_, id)| *id == lesson)
+        .filter_map(|(name, _)| one_node_rule(name))
+        .collect()
 }
 
 impl Progress {
@@ -126,7 +130,7 @@ impl Progress {
     }
 
     /// The most recently opened lesson, if it is in progress.
-    pub(crate) fn in_progress(&self) -> Option<&'static LessonCard> {
+    pub(crate) fn lesson_in_progress(&self) -> Option<&'static LessonCard> {
         let mut begun = self
             .lessons_with_status()
             .filter(|(_, status)| *status == LessonStatus::Begun)
@@ -140,24 +144,24 @@ impl Progress {
 
     /// The next lesson: the most recently opened one if it is in progress, otherwise the next of the course. After the
     /// course, it is its sequel, and then the first that is neither finished nor known.
-    pub fn next(&self) -> Option<&'static LessonCard> {
-        if let Some(card) = self.in_progress() {
+    pub fn next_lesson(&self) -> Option<&'static LessonCard> {
+        if let Some(card) = self.lesson_in_progress() {
             return Some(card);
         }
 
         let course = self.course();
         match course.next() {
-            Next::Lesson(card) => Some(card),
-            Next::Score(_) | Next::Choice => course.remaining().next(),
-            Next::Closing => {
-                let first_open = self.lessons_with_status().find(|(_, status)| status.is_open());
-                course.sequel.or(first_open.map(|(card, _)| card))
+            NextInCourse::Lesson(card) => Some(card),
+            NextInCourse::PartScore(_) | NextInCourse::PartChoice => course.remaining().next(),
+            NextInCourse::ClosingPage => {
+                let first_open = self.lessons_with_status().find(|(_, status)| status.is_still_to_take());
+                course.pending_sequel.or(first_open.map(|(card, _)| card))
             }
         }
     }
 
     /// The first lesson of a group that is unfinished, or else the first of all.
-    pub(crate) fn next_among<'a>(&self, ids: &'a [String]) -> &'a str {
+    pub(crate) fn first_unfinished_among<'a>(&self, ids: &'a [String]) -> &'a str {
         let next = ids.iter().position(|id| self.lessons.get(id).is_none_or(|record| !record.finished));
         &ids[next.unwrap_or(0)]
     }

@@ -27,7 +27,7 @@ pub struct ProgressStore {
     /// The path of the file, or the reason that nothing is stored.
     path: Result<PathBuf, UiText>,
     /// The warning about the last save, if it failed.
-    failure: Option<UiText>,
+    save_warning: Option<UiText>,
 }
 
 impl Progress {
@@ -43,9 +43,9 @@ impl Progress {
         let warning = unsaved_warning(error);
         let store = match folder {
             Some(folder) => {
-                ProgressStore { progress, path: Ok(folder.join(FILE)), failure: Some(warning.clone()) }
+                ProgressStore { progress, path: Ok(folder.join(FILE)), save_warning: Some(warning.clone()) }
             }
-            None => ProgressStore { progress, path: Err(warning.clone()), failure: None },
+            None => ProgressStore { progress, path: Err(warning.clone()), save_warning: None },
         };
         (store, Some(warning))
     }
@@ -121,7 +121,7 @@ fn open_writable(folder: &Path) -> Result<(ProgressStore, Option<UiText>), Diagn
     // Find out now, and not after the first answer, whether the file can be written.
     AtomicFile::open(&path)?;
 
-    let store = ProgressStore { progress: progress.unwrap_or_default(), path: Ok(path), failure: None };
+    let store = ProgressStore { progress: progress.unwrap_or_default(), path: Ok(path), save_warning: None };
     Ok((store, warning))
 }
 
@@ -184,7 +184,7 @@ impl ProgressStore {
 
     /// Changes and saves the results of a lesson, as they are in the file now. Returns a warning on the first
     /// failure.
-    pub fn change(&mut self, lesson: &str, change: impl FnOnce(&mut LessonRecord)) -> Option<UiText> {
+    pub fn update_lesson(&mut self, lesson: &str, change: impl FnOnce(&mut LessonRecord)) -> Option<UiText> {
         self.update(|progress| {
             let mut record = remove_record(progress, lesson);
             change(&mut record);
@@ -198,7 +198,7 @@ impl ProgressStore {
     /// finished.
     pub fn save_lesson(&mut self, lesson: &str, record: LessonRecord) -> Option<UiText> {
         // Most key presses add nothing, and need no access to the file.
-        if self.already_has(lesson, &record) && self.failure.is_none() {
+        if self.already_has(lesson, &record) && self.save_warning.is_none() {
             return None;
         }
 
@@ -219,16 +219,16 @@ impl ProgressStore {
     }
 
     /// Saves the results of a task that was opened alone. The learner's place in the course stays as it is.
-    pub(crate) fn keep_lone_task(&mut self, lesson: &str, attempt: &LessonRecord) -> Option<UiText> {
-        let attempt = &attempt.clone().without_offered();
+    pub(crate) fn save_standalone_task(&mut self, lesson: &str, attempt: &LessonRecord) -> Option<UiText> {
+        let attempt = &attempt.clone().without_offered_questions();
         let stored = self.lesson(lesson).cloned().unwrap_or_default();
         let mut changed = stored.clone();
         changed.add_lone_task(attempt);
-        if changed == stored && self.failure.is_none() {
+        if changed == stored && self.save_warning.is_none() {
             return None;
         }
 
-        self.change(lesson, |record| record.add_lone_task(attempt))
+        self.update_lesson(lesson, |record| record.add_lone_task(attempt))
     }
 
     /// Adds one practice answer to the results in the file.
@@ -240,7 +240,7 @@ impl ProgressStore {
         today: u64,
     ) -> Option<UiText> {
         self.update(|progress| {
-            let mut practice = progress.practice();
+            let mut practice = progress.practice_mastery();
             practice.record_answer(rule, trap, right, today);
             progress.set_practice(&practice);
         })
@@ -258,26 +258,26 @@ impl ProgressStore {
 
     /// Whether every change so far is in the file.
     pub(crate) fn is_saved(&self) -> bool {
-        self.path.is_ok() && self.failure.is_none()
+        self.path.is_ok() && self.save_warning.is_none()
     }
 
     /// The warning that the latest changes are not in the file, for as long as that is so.
-    pub(crate) fn failure(&self) -> Option<&UiText> {
-        self.failure.as_ref()
+    pub(crate) fn save_warning(&self) -> Option<&UiText> {
+        self.save_warning.as_ref()
     }
 
     /// Tries again to save changes that could not be saved. Returns the warning if that fails too, or if there is no
     /// folder.
-    pub(crate) fn retry(&mut self) -> Option<&UiText> {
-        if self.failure.is_some() {
+    pub(crate) fn retry_save(&mut self) -> Option<&UiText> {
+        if self.save_warning.is_some() {
             // An update without a change still merges and saves what is in memory.
             self.update(|_| {});
         }
-        self.failure().or(self.path.as_ref().err())
+        self.save_warning().or(self.path.as_ref().err())
     }
 
     /// Gives a lesson that is opened the results that it has under an earlier title.
-    pub(crate) fn find(&mut self, lesson: &Lesson) -> Option<UiText> {
+    pub(crate) fn adopt_results_of_old_title(&mut self, lesson: &Lesson) -> Option<UiText> {
         self.progress.earlier_record(lesson)?;
         self.update(|progress| progress.carry_over(lesson))
     }
@@ -291,13 +291,13 @@ impl ProgressStore {
 
         match reloaded.and_then(|reloaded| self.save_and_unlock(reloaded)) {
             Ok(warning) => {
-                self.failure = None;
+                self.save_warning = None;
                 warning
             }
             Err(error) => {
-                let is_first_failure = self.failure.is_none();
-                self.failure = Some(unsaved_warning(error));
-                if is_first_failure { self.failure.clone() } else { None }
+                let is_first_failure = self.save_warning.is_none();
+                self.save_warning = Some(unsaved_warning(error));
+                if is_first_failure { self.save_warning.clone() } else { None }
             }
         }
     }
@@ -346,7 +346,7 @@ impl ProgressStore {
         let Loaded { progress, warning } = load_or_set_aside(path)?;
 
         match progress {
-            Some(stored) if self.failure.is_some() => self.merge_unsaved_into(stored),
+            Some(stored) if self.save_warning.is_some() => self.merge_unsaved_into(stored),
             Some(stored) => self.progress = stored,
             // The file is gone or was invalid, so the progress in memory stays.
             None => {}
@@ -357,7 +357,7 @@ impl ProgressStore {
     /// Combines the results in memory with those in the file. Everything else is taken from the file.
     fn merge_unsaved_into(&mut self, stored: Progress) {
         let unsaved = std::mem::replace(&mut self.progress, stored);
-        self.progress.merge_practice(unsaved.practice());
+        self.progress.merge_practice(unsaved.practice_mastery());
         for (name, visit) in unsaved.lessons {
             let stored = self.progress.lessons.remove(&name).unwrap_or_default();
             let merged = merge_visit(&name, visit, stored);

@@ -1,6 +1,6 @@
 //! Updates progress that an earlier release has saved, because tasks have since been removed, and lessons split in two.
 //!
-//! The [table of moved tasks](course::moves) says where each position, answer and hint belongs now.
+//! The [table of moved tasks](course::moved_tasks) says where each position, answer and hint belongs now.
 //!
 //! The first half of a split lesson keeps its id, so "finished" under that id can mean the whole lesson or only the
 //! first half. To tell them apart, this release marks the record of every first half with [`CONTINUED_IN`].
@@ -16,7 +16,7 @@ const CONTINUED_IN: &str = "continued_in";
 impl Progress {
     /// Moves all results to the present lessons and tasks. Doing so again changes nothing.
     pub(super) fn upgraded(mut self) -> Progress {
-        let revised_lessons: BTreeSet<&str> = course::moves().map(|((lesson, _), _)| lesson).collect();
+        let revised_lessons: BTreeSet<&str> = course::moved_tasks().map(|((lesson, _), _)| lesson).collect();
         for lesson in revised_lessons {
             self.upgrade_lesson(lesson);
         }
@@ -30,7 +30,7 @@ impl Progress {
         let Some(mut record) = self.lessons.remove(lesson) else { return };
         let moved = take_moved_results(lesson, &mut record);
 
-        if let Some(second_half) = course::second_half(lesson) {
+        if let Some(second_half) = course::split_off_lesson(lesson) {
             let is_in_second_half = moved.task.is_some() && !record.finished;
             self.add_second_half(second_half, moved, &record);
 
@@ -47,10 +47,10 @@ impl Progress {
 
     /// Stores the results that have `moved` out of the `first_half` of a lesson under the id of its second half.
     fn add_second_half(&mut self, id: &str, mut moved: LessonRecord, first_half: &LessonRecord) {
-        let is_from_before_split = !first_half.others.contains_key(CONTINUED_IN);
+        let is_from_before_split = !first_half.other_keys.contains_key(CONTINUED_IN);
         if is_from_before_split {
             moved.finished = first_half.finished;
-            moved.known = first_half.known;
+            moved.known_from_test = first_half.known_from_test;
             if first_half.finished {
                 moved.task = Some(END.into());
             }
@@ -65,8 +65,8 @@ impl Progress {
     /// Marks the records of lessons that were split as covering only the first half.
     pub(super) fn mark_first_halves(&mut self) {
         for (lesson, record) in &mut self.lessons {
-            if let Some(second) = course::second_half(lesson) {
-                record.others.insert(CONTINUED_IN.into(), second.into());
+            if let Some(second) = course::split_off_lesson(lesson) {
+                record.other_keys.insert(CONTINUED_IN.into(), second.into());
             }
         }
     }
@@ -75,7 +75,7 @@ impl Progress {
 /// Updates the current task of a record, and takes out the results of the tasks that now belong to another lesson.
 fn take_moved_results(lesson: &str, record: &mut LessonRecord) -> LessonRecord {
     let mut moved = LessonRecord::default();
-    for ((old_lesson, old_task), (new_lesson, new_task)) in course::moves() {
+    for ((old_lesson, old_task), (new_lesson, new_task)) in course::moved_tasks() {
         if old_lesson != lesson {
             continue;
         }

@@ -10,10 +10,10 @@ use crate::session::CommandError;
 use crate::session::migrate::migrate;
 use crate::teaching::lesson::file::LessonProblem;
 use crate::teaching::lesson::{Lesson, groups, lesson, library};
-use crate::teaching::practice::rules;
+use crate::teaching::practice::one_node_rules;
 use crate::tui::action::UiCommand;
-use crate::tui::home::navigation::{go_home, leave_lab, leave_practice, leave_tradeoffs};
-use crate::tui::home::{self, ARTICLE, PRACTICE, REVIEW, STATEMENTS};
+use crate::tui::home::navigation::{leave_lab, leave_lesson, leave_practice, leave_tradeoffs};
+use crate::tui::home::{self, FACT_CHECK_PAGE, MODEL_ANSWERS_SECTION, PRACTICE_SECTION, STATEMENTS_SECTION};
 use crate::tui::lab::run::captions::Captions;
 use crate::tui::lab::{Lab, Notice};
 use crate::tui::lesson::{self as lesson_screen, LessonScreen};
@@ -40,21 +40,26 @@ pub(super) const ALONE: &str = "/alone";
 /// The search on the home screen.
 const FIND: &str = "find";
 /// The sections of the home screen that fill it, and therefore have an address of their own.
-const SCREENS: [&str; 3] = [ARTICLE, STATEMENTS, REVIEW];
+const SCREENS: [&str; 3] = [FACT_CHECK_PAGE, STATEMENTS_SECTION, MODEL_ANSWERS_SECTION];
 /// The maximum script length. Longer runs can be saved as files.
 const MAX_BYTES: usize = 8_000;
 /// A run with this many events never fits into an address.
 const MAX_EVENTS: usize = 800;
 
 /// The address of the current screen.
-pub fn of(state: &State) -> String {
+pub fn current_address(state: &State) -> String {
     match (state.screens.below_lab(), state.screens.lab()) {
         (Screen::Practice(practice), _) => of_practice(practice),
         (Screen::Lesson(screen), _) => of_lesson(state, screen),
         (Screen::Tradeoffs(screen), _) => screen.link(),
         (_, Some(lab)) => of_lab(lab),
-        (_, None) if state.home.filter.is_some() => FIND.into(),
-        (_, None) => state.home.open.filter(|section| SCREENS.contains(section)).unwrap_or_default().into(),
+        (_, None) if state.home.search.is_some() => FIND.into(),
+        (_, None) => state
+            .home
+            .open_section_name
+            .filter(|section| SCREENS.contains(section))
+            .unwrap_or_default()
+            .into(),
     }
 }
 
@@ -63,7 +68,7 @@ fn of_lesson(state: &State, screen: &LessonScreen) -> String {
     let runner = &screen.runner;
     let id = if own_lesson::is_open(state) { OWN_LESSON } else { screen.id() };
     let mission = runner.is_mission().then(|| runner.position().task);
-    let Some(task) = screen.lone_task.or(mission) else { return id.into() };
+    let Some(task) = screen.standalone_task.or(mission) else { return id.into() };
 
     let suffix = if runner.lesson().mission(task).is_none() {
         ALONE
@@ -77,7 +82,7 @@ fn of_lesson(state: &State, screen: &LessonScreen) -> String {
 
 /// The address to give to somebody else. A mission opens at its introduction, and a teacher's lesson as a whole.
 pub fn to_share(state: &State) -> Result<String, Diagnostic> {
-    let address = of(state).trim_end_matches(WATCHED).to_string();
+    let address = current_address(state).trim_end_matches(WATCHED).to_string();
     match address.as_str() {
         LAST_LAB => Err(Diagnostic::from_key("browser.too-long")),
         TRACE => Err(Diagnostic::from_key("browser.no-trace-link")),
@@ -92,18 +97,18 @@ pub fn to_share(state: &State) -> Result<String, Diagnostic> {
 /// Only a round about all rules of a protocol has an address of its own.
 fn of_practice(practice: &Practice) -> String {
     if let Some(rule) = practice.round().and_then(|round| round.rules().first()) {
-        let protocol_rules: Vec<_> = rules(rule.protocol).collect();
+        let protocol_rules: Vec<_> = one_node_rules(rule.protocol).collect();
         if practice.is_about(&protocol_rules) {
             return format!("{ROUND_PREFIX}{}", rule.protocol);
         }
     }
-    PRACTICE.into()
+    PRACTICE_SECTION.into()
 }
 
 /// The address of the current screen, which replaces the one that the page has `shown`. If the run has just become too
 /// long for an address, the lab says so.
-pub fn announce(state: &mut State, shown: Option<&str>) -> String {
-    let address = of(state);
+pub fn update_shown_address(state: &mut State, shown: Option<&str>) -> String {
+    let address = current_address(state);
     if address == LAST_LAB
         && shown.is_some_and(|shown| shown != LAST_LAB)
         && let Some(lab) = state.screens.lab_mut()
@@ -128,17 +133,17 @@ fn of_lab(lab: &Lab) -> String {
 
     // A link without captions is better than none.
     let fitting = [format!("{script}{captions}"), script].into_iter().find(|text| text.len() <= MAX_BYTES);
-    let suffix = if lab.run.has_run() && !lab.run.is_worth_resuming() { WATCHED } else { "" };
+    let suffix = if lab.run.is_nonempty() && !lab.run.is_worth_resuming() { WATCHED } else { "" };
     fitting.map_or(LAST_LAB.into(), |text| format!("{LAB_PREFIX}{}{suffix}", text.trim_end()))
 }
 
 /// Opens an address. An invalid one opens the home screen with a message.
 pub fn open(state: &mut State, address: &str) {
     let address = without_full_stop(address);
-    if of(state) == address {
+    if current_address(state) == address {
         return;
     }
-    close(state);
+    close_all_screens(state);
     if let Err(error) = open_from_home(state, address) {
         state.notice = Some(error.message);
     }
@@ -171,11 +176,11 @@ fn open_from_home(state: &mut State, address: &str) -> Result<(), Diagnostic> {
     }
 
     match address {
-        PRACTICE => state.home.open_section(PRACTICE),
-        ARTICLE => state.home.open_section(ARTICLE),
-        STATEMENTS => state.home.open_section(STATEMENTS),
-        REVIEW => state.home.open_section(REVIEW),
-        FIND => home::update::perform(state, &UiCommand::Find),
+        PRACTICE_SECTION => state.home.open_section(PRACTICE_SECTION),
+        FACT_CHECK_PAGE => state.home.open_section(FACT_CHECK_PAGE),
+        STATEMENTS_SECTION => state.home.open_section(STATEMENTS_SECTION),
+        MODEL_ANSWERS_SECTION => state.home.open_section(MODEL_ANSWERS_SECTION),
+        FIND => home::update::perform(state, &UiCommand::StartSearch),
         LAST_LAB => open_last_run(state),
         TRACE => return Err(Diagnostic::from_key("browser.no-trace")),
         "" => {}
@@ -194,8 +199,8 @@ fn open_linked_run(state: &mut State, script: &str) -> Result<(), Diagnostic> {
         return Err(if may_be_cut_off() { cut_off } else { error });
     }
     let Some(lab) = state.screens.lab_mut() else { return Ok(()) };
-    lab.run.is_stock |= script.ends_with(WATCHED);
-    if matches!(lab.notice, Some(Notice::Stopped(CommandError::Invalid(_)))) && may_be_cut_off() {
+    lab.run.is_default_run |= script.ends_with(WATCHED);
+    if matches!(lab.notice, Some(Notice::CommandFailed(CommandError::Invalid(_)))) && may_be_cut_off() {
         lab.refuse(cut_off);
     }
     Ok(())
@@ -212,22 +217,22 @@ fn open_last_run(state: &mut State) {
 
 /// Opens a round about a protocol, or the practice menu if the protocol has no rules to practice.
 fn open_round(state: &mut State, protocol: &str) {
-    let protocol_rules: Vec<_> = rules(protocol).collect();
+    let protocol_rules: Vec<_> = one_node_rules(protocol).collect();
     if protocol_rules.is_empty() {
-        state.home.open_section(PRACTICE);
+        state.home.open_section(PRACTICE_SECTION);
     } else {
         practice::update::open_round(state, protocol_rules);
     }
 }
 
 /// Closes everything.
-pub(crate) fn close(state: &mut State) {
+pub(crate) fn close_all_screens(state: &mut State) {
     state.screens.close_help();
     state.paused_lesson = None;
     let lab = state.screens.close_lab();
     if state.screens.lesson().is_some() {
-        lab_host::hand_back_run(state, lab);
-        go_home(state);
+        lab_host::return_run_to_lesson(state, lab);
+        leave_lesson(state);
     } else if state.screens.practice().is_some() {
         leave_practice(state);
     } else if state.screens.tradeoffs().is_some() {
@@ -237,7 +242,7 @@ pub(crate) fn close(state: &mut State) {
     }
 
     // A search may be open over a section, so it can take more than one step to reach the empty address.
-    while !of(state).is_empty() {
+    while !current_address(state).is_empty() {
         home::update::perform(state, &UiCommand::Close);
     }
 }
@@ -250,15 +255,15 @@ pub(super) fn open_lesson(state: &mut State, address: &str) -> Result<(), Diagno
         return open_own(state, lesson, place);
     }
 
-    let lesson = match groups::ids(id) {
-        Some(ids) => lesson(store(state).progress().next_among(&ids))?,
+    let lesson = match groups::lesson_ids(id) {
+        Some(ids) => lesson(store(state).progress().first_unfinished_among(&ids))?,
         None => lesson(id).map_err(|_| Diagnostic::about_word("browser.unknown-link", id))?,
     };
     open_place(state, lesson, place).map_err(|fault| fault.diagnostic)
 }
 
 /// Opens the lesson of a link, at a place as in an address. If the lesson is invalid, nothing is stored.
-pub fn open_link(state: &mut State, bytes: &[u8], place: &str) -> Result<(), Diagnostic> {
+pub fn open_lesson_link(state: &mut State, bytes: &[u8], place: &str) -> Result<(), Diagnostic> {
     let lesson = own_lesson::read(state, bytes)?;
     own_lesson::check_id(&lesson)?;
     open_own(state, lesson, place)
@@ -267,16 +272,16 @@ pub fn open_link(state: &mut State, bytes: &[u8], place: &str) -> Result<(), Dia
 /// Opens a lesson that is not built in, and stores it once it has run.
 pub(super) fn open_own(state: &mut State, lesson: Lesson, place: &str) -> Result<(), Diagnostic> {
     let lesson = Arc::new(lesson);
-    close(state);
+    close_all_screens(state);
     open_place(state, lesson.clone(), place).map_err(|fault| own_lesson::describe_problem(state, &fault))?;
-    own_lesson::keep(state, lesson)
+    own_lesson::store(state, lesson)
 }
 
 /// Opens a lesson at a task, which may have a suffix. A mission opens alone unless the learner has stopped at it, so that
 /// it never moves their place in the course.
 fn open_place(state: &mut State, lesson: Arc<Lesson>, place: &str) -> Result<(), LessonProblem> {
     let (task_id, suffix) = place.split_at(place.find('/').unwrap_or(place.len()));
-    let (lesson, task) = library::with_task(lesson, task_id);
+    let (lesson, task) = library::locate_task(lesson, task_id);
     let Some(task) = task else {
         lesson_screen::update::open(state, lesson, None)?;
         if !task_id.is_empty() {
@@ -288,7 +293,7 @@ fn open_place(state: &mut State, lesson: Arc<Lesson>, place: &str) -> Result<(),
     let task_id = lesson.tasks[task].id.get_ref().clone();
     let is_mission = lesson.mission(task).is_some();
     if suffix == ALONE || (is_mission && !has_stopped_at(state, &lesson, &task_id)) {
-        lesson_screen::update::open_alone(state, lesson, &task_id);
+        lesson_screen::update::open_standalone_task(state, lesson, &task_id);
     } else {
         lesson_screen::update::open(state, lesson, Some(task))?;
     }
@@ -322,8 +327,8 @@ pub(super) fn open_script(state: &mut State, script: &str) -> Result<(), Diagnos
     let (session, stop, captions) = Captions::of_script(&script)?;
 
     // A lesson below the lab would take this run for its own.
-    close(state);
-    lab_host::open_session(state, session, stop.map(Notice::Stopped).or(notice.map(Notice::Info)));
+    close_all_screens(state);
+    lab_host::open_session(state, session, stop.map(Notice::CommandFailed).or(notice.map(Notice::Info)));
     if let Some(lab) = state.screens.lab_mut() {
         lab.show_captions(captions);
     }

@@ -10,7 +10,7 @@
 use super::screens::Screen;
 use super::{State, help};
 use crate::tui::action::{Binding, UiCommand};
-use crate::tui::lab::keys::{self, Key, key};
+use crate::tui::lab::keys::{self, Key, key_by_label};
 use crate::tui::lesson::keys::lesson_footer_keys;
 use crate::tui::terminal::{KeyCode, KeyEvent, KeyModifiers};
 use crate::tui::tradeoffs;
@@ -19,7 +19,7 @@ pub use super::screen_keys::{help_keys, screen_binding};
 
 /// What a key does now, if anything.
 pub fn binding(state: &State, key: KeyEvent) -> Option<Binding> {
-    if state.screens.help().is_none() || key.modifiers.contains(KeyModifiers::CONTROL) {
+    if state.screens.help_page().is_none() || key.modifiers.contains(KeyModifiers::CONTROL) {
         return screen_binding(state, key);
     }
 
@@ -34,13 +34,13 @@ pub fn binding(state: &State, key: KeyEvent) -> Option<Binding> {
 /// The keys for the footer, the most important first. It shows as many as fit.
 pub fn footer_keys(state: &State) -> Vec<Key> {
     let mut labels = match state.screens.top() {
-        Screen::Help(_) => help::footer_keys(state),
+        Screen::Help { .. } => help::footer_keys(state),
         Screen::Practice(_) => vec!["space", "1-9", "↓", "l", "r", "i", "←"],
         Screen::Tradeoffs(screen) => tradeoffs::keys::footer_keys(screen),
         Screen::Overlay(overlay) => state.screens.lab().map_or_default(|lab| overlay.keys(lab)).into(),
         Screen::Lab(lab) => return keys::footer_keys(lab).iter().map(|offer| offer.key).collect(),
         Screen::Lesson(screen) => lesson_footer_keys(screen, state.hit_map.has_more_text()),
-        Screen::Home if state.home.filter.is_some() => vec!["enter", "↓"],
+        Screen::Home if state.home.search.is_some() => vec!["enter", "↓"],
         // If there is more text, `space` scrolls to it.
         Screen::Home if state.hit_map.has_more_text() => {
             vec!["space", "enter", "↓", "esc", "/", "?", "q", "O"]
@@ -53,12 +53,12 @@ pub fn footer_keys(state: &State) -> Vec<Key> {
     if !labels.contains(&"esc") && !is_animated {
         labels.push("esc");
     }
-    labels.into_iter().map(keys::key).filter(|(event, _)| binding(state, *event).is_some()).collect()
+    labels.into_iter().map(keys::key_by_label).filter(|(event, _)| binding(state, *event).is_some()).collect()
 }
 
 /// What the key with this label does on the current screen.
 pub(crate) fn binding_of(state: &State, label: &'static str) -> Option<Binding> {
-    let (event, _) = key(label);
+    let (event, _) = key_by_label(label);
     screen_binding(state, event)
 }
 

@@ -59,7 +59,7 @@ fn import_progress(state: &mut State, exports: Vec<Result<(Progress, Option<UiTe
     for export in exports {
         let problem = match export {
             Ok((progress, notice)) => {
-                address::close(state);
+                address::close_all_screens(state);
                 let unsaved = store(state).import(progress);
                 show_home(state);
                 unsaved.or(notice)
@@ -74,12 +74,12 @@ fn import_progress(state: &mut State, exports: Vec<Result<(Progress, Option<UiTe
 /// Reads the progress again after another tab has replaced its file. The results in memory are merged into it if they
 /// were not saved, or if the new file cannot be read.
 pub fn reload_progress(state: &mut State, has_unsaved: bool) {
-    let Some(earlier) = state.store.take() else { return };
+    let Some(earlier) = state.progress_store.take() else { return };
     let (mut reloaded, warning) = Progress::open(state.settings.folder());
     if has_unsaved || warning.is_some() || !earlier.is_saved() {
         reloaded.import(earlier.progress().clone());
     }
-    state.store = Some(reloaded);
+    state.progress_store = Some(reloaded);
     state.notice = warning.or(state.notice.take());
 }
 
@@ -90,7 +90,7 @@ fn judge(state: &mut State, names: &[String]) -> Result<(), Diagnostic> {
         state.language = state.language.with_detail(true);
     }
 
-    let (recording, verdict_lines) = verdict::open_with_report(names, state.catalog())?;
+    let (recording, verdict_lines) = verdict::worst_run_with_report(names, state.catalog())?;
     let steps = recording.steps().len();
     let opens_at = recording.opening_step;
 
@@ -104,9 +104,9 @@ fn judge(state: &mut State, names: &[String]) -> Result<(), Diagnostic> {
         let _ = session.read(&format!("goto {step}"), &mut |_| {});
     }
 
-    address::close(state);
+    address::close_all_screens(state);
     let text = verdict_lines.join("\n");
-    lab_host::open_session(state, session, Some(Notice::Text(text)));
+    lab_host::open_session(state, session, Some(Notice::PrintedView(text)));
     Ok(())
 }
 
@@ -131,7 +131,7 @@ pub fn export_progress(state: &mut State) {
         return;
     }
 
-    let text = progress.text();
+    let text = progress.to_toml();
     let overwrite = true;
     let written = AtomicFile::open(Path::new(FILE)).and_then(|file| file.write(&text, overwrite));
     state.notice = Some(match written {

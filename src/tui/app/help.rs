@@ -11,7 +11,7 @@ use crate::tui::action::{Binding, UiCommand, bind};
 use crate::tui::lab::context::Context;
 use crate::tui::lab::layout::LabLayout;
 use crate::tui::lab::{Lab, footer, picture::marks};
-use crate::tui::list::{step_clamped, step_of};
+use crate::tui::list::{selection_delta, step_clamped};
 use crate::tui::terminal::{IN_BROWSER, KeyCode};
 use crate::tui::widgets::frame::WINDOW_FRAME;
 use crate::tui::widgets::paint::{HelpRow, Painter, widest};
@@ -32,23 +32,23 @@ pub(super) fn binding(state: &State, code: KeyCode) -> Option<Binding> {
     }
 
     let count = page_count(state);
-    let page = state.screens.help()?.min(count - 1);
+    let page = state.screens.help_page()?.min(count - 1);
     let by = match code {
         KeyCode::PageUp | KeyCode::Left | KeyCode::Backspace => Some(-1),
         KeyCode::PageDown => Some(1),
-        _ => step_of(code),
+        _ => selection_delta(code),
     };
     match by {
         Some(_) if count == 1 => None,
-        Some(by) => bind("keys.page", UiCommand::HelpPage(step_clamped(page, by, count))),
-        None if page + 1 < count => bind("keys.rest", UiCommand::HelpPage(page + 1)),
+        Some(by) => bind("keys.page", UiCommand::ShowHelpPage(step_clamped(page, by, count))),
+        None if page + 1 < count => bind("keys.rest", UiCommand::ShowHelpPage(page + 1)),
         None => bind("keys.close", UiCommand::Help),
     }
 }
 
 /// The keys for the footer. On the last page, `?` would only repeat `esc`.
 pub(super) fn footer_keys(state: &State) -> Vec<&'static str> {
-    let has_more = state.screens.help().is_some_and(|page| page + 1 < page_count(state));
+    let has_more = state.screens.help_page().is_some_and(|page| page + 1 < page_count(state));
     if has_more { vec!["?", "↑↓"] } else { vec!["esc", "↑↓"] }
 }
 
@@ -60,7 +60,7 @@ pub fn page_count(state: &State) -> usize {
 
 /// The rows for the keys of the screen behind the help. Outside the lab, keys with the same description share a row.
 pub(super) fn key_rows(state: &State) -> Vec<HelpRow> {
-    let catalog = &state.named_catalog();
+    let catalog = &state.catalog_with_node_names();
     if let Screen::Lab(lab) = state.screens.below_help() {
         return lab_rows(state, lab, false);
     }
@@ -85,7 +85,7 @@ pub(super) fn key_rows(state: &State) -> Vec<HelpRow> {
 }
 
 fn lab_rows(state: &State, lab: &Lab, is_short: bool) -> Vec<HelpRow> {
-    let cx = Context { theme: state.theme, catalog: &state.named_catalog(), lab };
+    let cx = Context { theme: state.theme, catalog: &state.catalog_with_node_names(), lab };
     let mut rows = footer::help_rows(is_short, |key| screen_binding(state, key), cx);
     rows.extend(toolbar_row(state));
     rows
@@ -135,7 +135,7 @@ impl Column {
 
             painter.put(area, (row.x, row.y), &entry.label, theme.key);
             painter.put(area, (row.x + indent, row.y), &description, style);
-            painter.click(row, entry.command.clone());
+            painter.register_click(row, entry.command.clone());
         }
     }
 }
@@ -175,7 +175,7 @@ fn lesson_pages(state: &State, facts: &Facts, room: Size) -> Vec<Page> {
     let arrange = |has_two_columns: bool| {
         let mut keys = vec![heading(state.catalog().get("lab.keys-all"))];
         keys.extend(key_rows(state));
-        let messages = marks::of_lesson(facts, state.theme, state.catalog());
+        let messages = marks::lesson_legend(facts, state.theme, state.catalog());
 
         let mut left = split(keys, room.height.into());
         left.push(messages);
@@ -191,8 +191,8 @@ fn lesson_pages(state: &State, facts: &Facts, room: Size) -> Vec<Page> {
 fn lab_pages(state: &State, lab: &Lab, room: Size) -> Vec<Page> {
     let arrange = |has_two_columns: bool, is_short: bool| {
         let mut left = sections_of(lab_rows(state, lab, is_short));
-        let nodes = marks::of_nodes(lab.run.facts().profile, state.theme, state.catalog());
-        let messages = marks::of_messages(lab.run.facts().profile, state.theme, state.catalog());
+        let nodes = marks::node_legend(lab.run.facts().profile, state.theme, state.catalog());
+        let messages = marks::message_legend(lab.run.facts().profile, state.theme, state.catalog());
         if !has_two_columns {
             left.extend([nodes, messages]);
             return paginate(vec![left], state, room);
@@ -276,12 +276,12 @@ pub(super) fn draw(painter: &mut Painter<'_>, area: Rect, state: &State, index: 
     if let Some(lab) = state.screens.lab().filter(|_| window.width == area.width) {
         // What is left of a region above or below the help would lack its heading or its frame.
         let layout = LabLayout::of_lab(area, Context { theme, catalog: painter.catalog, lab });
-        for region in layout.regions().into_iter().filter(|region| region.intersects(window)) {
+        for region in layout.multi_row_regions().into_iter().filter(|region| region.intersects(window)) {
             painter.clear(Rect { y: region.y, height: region.height, ..area }, theme.background);
         }
     }
-    painter.clear(window, theme.raised);
-    painter.click(window, None);
+    painter.clear(window, theme.window_background);
+    painter.register_click(window, None);
     painter.window_frame(window, theme.dim);
 
     let inner = window.inner(WINDOW_FRAME);
@@ -305,7 +305,7 @@ fn window(screen: Rect, state: &State, text: Size) -> Rect {
 
     let spare_columns = screen.width - width;
     let spare_rows = room - height;
-    let (x, y) = match state.screens.full() {
+    let (x, y) = match state.screens.full_screen() {
         // The help opens at the right, below the status line.
         Screen::Lab(_) => (spare_columns, spare_rows.min(1)),
         // It opens at the bottom right, away from the message that the question is about.

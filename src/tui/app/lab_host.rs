@@ -2,21 +2,21 @@
 //! [`LabOutcome`].
 
 use super::screens::{Screen, Screens};
-use super::{Flow, State};
+use super::{LoopRequest, State};
 use crate::i18n::Language;
 use crate::tui::action::{FormChoice, LabCommand, LinkChoice, UiCommand};
 use crate::tui::home::navigation::leave_lab;
 use crate::tui::lab::Notice;
-use crate::tui::lab::outcome::{Closed, LabOutcome};
+use crate::tui::lab::outcome::{ClosedByEsc, LabOutcome};
 use crate::tui::lab::overlay::Overlay;
 use crate::tui::lab::panes::Pane;
-use crate::tui::lab::update::Surroundings;
+use crate::tui::lab::update::OuterContext;
 use crate::tui::lesson;
 
 pub(crate) use open::{continue_run, open_with_journal};
-pub use open::{open, open_session, open_to_break_a_rule, open_with_prompt, resume};
+pub use open::{open, open_session, open_with_bug_menu, open_with_prompt, resume};
 pub use task::open_from_lesson;
-pub(crate) use task::{follow_mission, hand_back_run, poll_goal_hint};
+pub(crate) use task::{poll_goal_hint, return_run_to_lesson, update_mission};
 
 mod open;
 mod task;
@@ -24,9 +24,9 @@ mod task;
 /// Performs a command in the open lab.
 pub fn perform(state: &mut State, command: LabCommand) {
     let Some((lab, runner)) = state.screens.lab_and_runner() else { return };
-    let earlier_view = if state.reduced_motion { None } else { lab.view_before(&command) };
+    let earlier_view = if state.reduced_motion { None } else { lab.view_before_animated_command(&command) };
     let outcome =
-        lab.perform(command, Surroundings { language: state.language, hit_map: &state.hit_map, runner });
+        lab.perform(command, OuterContext { language: state.language, hit_map: &state.hit_map, runner });
     match outcome {
         LabOutcome::Done => {}
         LabOutcome::RanCommand => close_group_editor(&mut state.screens),
@@ -34,25 +34,25 @@ pub fn perform(state: &mut State, command: LabCommand) {
         LabOutcome::CloseOverlay => {
             state.screens.close_overlay();
         }
-        LabOutcome::ChooseInMatrix(choice) => choose_in_matrix(&mut state.screens, choice),
+        LabOutcome::ChooseInLinkMatrix(choice) => choose_in_matrix(&mut state.screens, choice),
         LabOutcome::ChooseInForm(choice) => choose_in_form(&mut state.screens, choice, state.language),
-        LabOutcome::Copy(sequence) => state.flow = Flow::Copy(sequence),
-        LabOutcome::RememberViews => remember_views(state),
+        LabOutcome::CopyToClipboard(sequence) => state.loop_request = LoopRequest::CopyToClipboard(sequence),
+        LabOutcome::SaveViewSettings => remember_views(state),
         LabOutcome::UndoRewind => task::undo_rewind(state),
 
         // These end the action by themselves.
-        LabOutcome::PerformIn(overlay, command) => {
+        LabOutcome::PerformInOverlay(overlay, command) => {
             state.screens.open(Screen::Overlay(overlay));
             return perform(state, command);
         }
         LabOutcome::Leave => return leave(state),
-        LabOutcome::PerformOnPage(command) => {
+        LabOutcome::PerformOnLessonPage(command) => {
             leave(state);
             return lesson::update::perform(state, command);
         }
         LabOutcome::ShowGoalHint => return task::show_goal_hint(state),
         LabOutcome::RewindMission => return task::rewind_mission(state),
-        LabOutcome::BreakRuleOf(protocol) => return open_to_break_a_rule(state, protocol),
+        LabOutcome::OpenBugMenuOf(protocol) => return open_with_bug_menu(state, protocol),
     }
 
     after_action(state);
@@ -71,9 +71,9 @@ pub fn after_action(state: &mut State) {
 }
 
 /// Turns the mouse wheel over a pane.
-pub fn wheel(state: &mut State, pane: Pane, by: isize) {
+pub fn scroll_pane(state: &mut State, pane: Pane, by: isize) {
     if let Some(lab) = state.screens.lab_mut() {
-        lab.wheel(pane, by, &state.hit_map);
+        lab.scroll_pane(pane, by, &state.hit_map);
     }
     after_action(state);
 }
@@ -88,9 +88,9 @@ pub fn close(state: &mut State) {
     }
 
     match lab.escape() {
-        Closed::Timeline => remember_views(state),
-        Closed::Lab => leave(state),
-        Closed::Other => {}
+        ClosedByEsc::Timeline => remember_views(state),
+        ClosedByEsc::Lab => leave(state),
+        ClosedByEsc::Other => {}
     }
 }
 
@@ -103,10 +103,10 @@ fn leave(state: &mut State) {
     if state.screens.lesson().is_none() {
         return leave_lab(state, lab);
     }
-    hand_back_run(state, lab);
+    return_run_to_lesson(state, lab);
 
     // The lab has already said that the mission is solved, so its conclusion comes next.
-    if state.screens.lesson().is_some_and(|screen| screen.runner.is_mission() && screen.is_reached()) {
+    if state.screens.lesson().is_some_and(|screen| screen.runner.is_mission() && screen.is_task_solved()) {
         lesson::update::perform(state, UiCommand::Continue);
     }
 }
@@ -123,10 +123,10 @@ fn remember_views(state: &mut State) {
 /// After a partition, returns to where the group editor was opened: the lab or the link matrix.
 fn close_group_editor(screens: &mut Screens) {
     let Some(Overlay::Links(links)) = screens.overlay_mut() else { return };
-    if links.is_for_groups {
+    if links.is_partition_editor_only {
         screens.close_overlay();
     } else {
-        links.close_groups();
+        links.close_partition_editor();
     }
 }
 
@@ -141,13 +141,13 @@ fn choose_in_matrix(screens: &mut Screens, choice: LinkChoice) {
 fn choose_in_form(screens: &mut Screens, choice: FormChoice, language: Language) {
     let Some((lab, Overlay::Form(form))) = screens.lab_and_overlay() else { return };
     let Some(script) = form.choose(choice, lab.run.session()) else { return };
-    match form.misplaced_row() {
+    match form.misplaced_row_error() {
         Some(error) => lab.refuse(error),
         None => lab.run_script(&script, &lab.catalog(language)),
     }
 
     // After an error, the form stays open and shows it.
-    if !lab.has_refused() {
+    if !lab.shows_refusal() {
         screens.close_overlay();
     }
 }

@@ -22,7 +22,7 @@ struct StoredLesson {
 
 /// The text to put into a link to the last lesson that was opened here.
 pub fn text_for_link(state: &State) -> Result<&str, Diagnostic> {
-    let lesson = state.own_lesson.as_ref().ok_or_else(not_stored)?;
+    let lesson = state.linked_or_dropped_lesson.as_ref().ok_or_else(not_stored)?;
     check_id(lesson)?;
     Ok(lesson.file.text())
 }
@@ -55,7 +55,9 @@ fn not_stored() -> Diagnostic {
 
 /// Whether the open lesson came from a link or a file.
 pub fn is_open(state: &State) -> bool {
-    let (Some(own), Some(screen)) = (&state.own_lesson, state.screens.lesson()) else { return false };
+    let (Some(own), Some(screen)) = (&state.linked_or_dropped_lesson, state.screens.lesson()) else {
+        return false;
+    };
     Arc::ptr_eq(&own.file, &screen.runner.lesson().file)
 }
 
@@ -68,10 +70,10 @@ pub(super) fn read(state: &State, bytes: &[u8]) -> Result<Lesson, Diagnostic> {
 }
 
 /// Stores the lesson that has just been opened.
-pub(crate) fn keep(state: &mut State, lesson: Arc<Lesson>) -> Result<(), Diagnostic> {
+pub(crate) fn store(state: &mut State, lesson: Arc<Lesson>) -> Result<(), Diagnostic> {
     let Some(screen) = state.screens.lesson() else { return Ok(()) };
     let stored = StoredLesson { title: screen.runner.title(), text: lesson.file.text().into() };
-    state.own_lesson = Some(lesson);
+    state.linked_or_dropped_lesson = Some(lesson);
     match state.settings.folder() {
         Some(folder) => files::replace(&folder.join(FILE), &serde_json::json!(stored).to_string()),
         None => Ok(()),

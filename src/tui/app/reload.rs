@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 
 /// The screen of a tab.
 #[derive(Debug, Serialize, Deserialize)]
-pub struct ReloadNote {
+pub struct SavedTabState {
     /// Opens whatever `work` does not.
     address: String,
     work: Option<OpenWork>,
@@ -52,9 +52,9 @@ struct OpenLab {
     is_worth_resuming: bool,
 }
 
-impl ReloadNote {
+impl SavedTabState {
     /// The note for the current screen. `is_stored` says whether the browser has stored the progress.
-    pub fn of(state: &State, is_stored: bool) -> ReloadNote {
+    pub fn of(state: &State, is_stored: bool) -> SavedTabState {
         let work = if let Some(screen) = state.screens.lesson() {
             Some(OpenWork::Lesson(OpenLesson::of(state, screen)))
         } else if let Some(practice) = state.screens.practice() {
@@ -62,12 +62,12 @@ impl ReloadNote {
         } else {
             state.screens.lab().and_then(OpenLab::of).map(OpenWork::Lab)
         };
-        ReloadNote { address: address::of(state), work }
+        SavedTabState { address: address::current_address(state), work }
     }
 
     /// Opens the screen again.
     pub fn restore(self, state: &mut State) {
-        address::close(state);
+        address::close_all_screens(state);
         match self.work {
             Some(OpenWork::Lesson(lesson)) => {
                 if let Err(error) = lesson.restore(state) {
@@ -92,8 +92,8 @@ impl ReloadNote {
 /// Whether a round has answers, and further questions.
 fn has_unfinished_round(practice: &Practice) -> bool {
     let has_answer =
-        practice.round().is_some_and(|round| round.asked().iter().any(|case| case.right.is_some()));
-    has_answer && !practice.is_test && !practice.is_over()
+        practice.round().is_some_and(|round| round.asked().iter().any(|case| case.was_correct.is_some()));
+    has_answer && !practice.is_placement_test && !practice.is_over()
 }
 
 impl OpenLesson {
@@ -103,8 +103,8 @@ impl OpenLesson {
         OpenLesson {
             id: screen.id().into(),
             own_text: own_lesson::is_open(state).then(|| lesson.file.text().into()),
-            lone_task: screen.lone_task.map(|task| lesson.tasks[task].id.get_ref().clone()),
-            is_on_track: screen.is_on_track,
+            lone_task: screen.standalone_task.map(|task| lesson.tasks[task].id.get_ref().clone()),
+            is_on_track: screen.is_on_exam_track,
             bookmark: screen.runner.bookmark(lab_of_turn.map(|lab| lab.run.session())),
             is_in_lab: lab_of_turn.is_some(),
         }
@@ -120,7 +120,7 @@ impl OpenLesson {
             None => address::open_lesson(state, &format!("{}/{place}", self.id))?,
         }
         if self.is_on_track {
-            lesson::update::follow_track(state);
+            lesson::update::continue_on_exam_track(state);
         }
 
         let Some(screen) = state.screens.lesson_mut() else { return Ok(()) };
@@ -155,7 +155,7 @@ impl OpenLab {
         let journal = Journal::continuing(&state.settings, self.journal);
         lab_host::open_with_journal(state, session, journal, None);
         if let Some(lab) = state.screens.lab_mut() {
-            lab.run.is_stock = !self.is_worth_resuming;
+            lab.run.is_default_run = !self.is_worth_resuming;
             lab.show_captions(captions);
         }
         true

@@ -3,11 +3,11 @@
 use super::State;
 use super::screens::Screen;
 use crate::tui::action::{Binding, LabCommand, UiCommand, bind};
-use crate::tui::home::keys::in_home;
+use crate::tui::home::keys::home_binding;
 use crate::tui::lab::Lab;
-use crate::tui::lab::keys::{self, ARROWS_AND_DIGITS, DIGITS, Key};
-use crate::tui::lesson::keys::in_lesson;
-use crate::tui::practice::keys::in_practice;
+use crate::tui::lab::keys::{self, ARROWS_AND_DIGITS_LABEL, DIGITS_LABEL, Key};
+use crate::tui::lesson::keys::lesson_binding;
+use crate::tui::practice::keys::practice_binding;
 use crate::tui::terminal::{IN_BROWSER, KeyCode, KeyEvent, KeyModifiers};
 use crate::tui::{list, tradeoffs};
 
@@ -80,7 +80,7 @@ pub fn screen_binding(state: &State, key: KeyEvent) -> Option<Binding> {
 
     match key.code {
         KeyCode::Char('?') => bind("keys.help", UiCommand::Help),
-        KeyCode::Char('L') => bind("keys.language", UiCommand::Language),
+        KeyCode::Char('L') => bind("keys.language", UiCommand::NextLanguage),
         KeyCode::Char('F') => bind("keys.words", UiCommand::ToggleDetail),
         KeyCode::Char('q') if !IN_BROWSER => bind("keys.quit", UiCommand::Quit),
         // A hint needs no Shift where `h` is free.
@@ -99,23 +99,23 @@ fn in_full_screen(state: &State, key: KeyEvent) -> Option<Binding> {
 
     // The lab has few keys, so it offers the theme and the mouse only in its palette.
     match key.code {
-        KeyCode::Char('M') => return bind("keys.theme", UiCommand::Theme),
+        KeyCode::Char('M') => return bind("keys.theme", UiCommand::NextTheme),
         KeyCode::Char('m') if !IN_BROWSER => return bind("keys.mouse", UiCommand::ToggleMouse),
         _ => {}
     }
 
-    match state.screens.full() {
-        Screen::Practice(practice) => in_practice(state, practice, key.code),
+    match state.screens.full_screen() {
+        Screen::Practice(practice) => practice_binding(state, practice, key.code),
         Screen::Tradeoffs(screen) => tradeoffs::keys::binding(screen, key.code, state.catalog()),
-        Screen::Lesson(screen) => in_lesson(state, screen, key),
-        _ => in_home(state, key.code),
+        Screen::Lesson(screen) => lesson_binding(state, screen, key),
+        _ => home_binding(state, key.code),
     }
 }
 
 /// Whether typing narrows down a list.
 fn has_filter(state: &State) -> bool {
     match state.screens.top() {
-        Screen::Home => state.home.filter.is_some(),
+        Screen::Home => state.home.search.is_some(),
         Screen::Overlay(overlay) => overlay.has_filter(),
         _ => false,
     }
@@ -126,9 +126,9 @@ fn in_lab(state: &State, key: KeyEvent) -> Option<Binding> {
     // After a task, `enter` continues like `space`, unless the learner has selected or opened something.
     let is_done = lab.run.mode.is_task_solved() && lab.selection.event.is_none() && !lab.is_anything_open();
     if key.code == KeyCode::Enter && is_done {
-        return bind("keys.go-on", UiCommand::LabCommand(LabCommand::Continue));
+        return bind("keys.go-on", UiCommand::LabCommand(LabCommand::ContinueLesson));
     }
-    if key == KeyCode::Enter.into() && lab.watches_on_enter() {
+    if key == KeyCode::Enter.into() && lab.enter_advances_bug_story() {
         return in_lab(state, KeyCode::Char('g').into());
     }
     if key.code == KeyCode::Esc {
@@ -157,7 +157,7 @@ fn close_label(state: &State, lab: &Lab) -> &'static str {
         Screen::Practice(_) => "keys.close",
         Screen::Tradeoffs(_) => "tradeoffs.key-return",
         _ if lab.run.mode.is_fact_check() => "article.key-return",
-        _ => state.home.label_from_lab(lab),
+        _ => state.home.leave_lab_label_key(lab),
     }
 }
 
@@ -167,7 +167,7 @@ pub fn help_keys(state: &State) -> Vec<Key> {
     let browser_keys: &[&'static str] = if IN_BROWSER { &BROWSER_KEYS } else { &[] };
 
     for &label in KEYS.iter().chain(browser_keys) {
-        let key = keys::key(label);
+        let key = keys::key_by_label(label);
         if !listed.contains(&key) {
             listed.push(key);
         }
@@ -183,8 +183,8 @@ pub(super) fn key_label(state: &State, code: KeyCode, label: &str) -> String {
             Some(last) => format!("1-{last}"),
             None => String::from("1"),
         },
-        KeyCode::Down if label == ARROWS_AND_DIGITS => {
-            label.replace(DIGITS, &key_label(state, KeyCode::Char('1'), DIGITS))
+        KeyCode::Down if label == ARROWS_AND_DIGITS_LABEL => {
+            label.replace(DIGITS_LABEL, &key_label(state, KeyCode::Char('1'), DIGITS_LABEL))
         }
         KeyCode::Down if label == "↓" && is_bound(state, KeyCode::Up) => String::from("↑↓"),
         _ => String::from(label),

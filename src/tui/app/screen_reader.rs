@@ -7,9 +7,9 @@ use super::bindings::{binding, footer_keys};
 use super::screens::Screen;
 use super::{State, help};
 use crate::i18n::MessageCatalog;
-use crate::teaching::lesson::markup::plain;
+use crate::teaching::lesson::markup::plain_lines;
 use crate::teaching::lesson::sheet::{SheetItem, TextRole};
-use crate::tui::home::{self, REVIEW, STATEMENTS, article, course_pages, review};
+use crate::tui::home::{self, MODEL_ANSWERS_SECTION, STATEMENTS_SECTION, article, course_pages, review};
 use crate::tui::lab;
 use crate::tui::lab::context::Context;
 use crate::tui::lesson::LessonScreen;
@@ -21,9 +21,9 @@ use crate::tui::widgets::tracker;
 
 /// All lines of the current screen. Only new ones need to be read out.
 pub fn screen_reader_lines(state: &State) -> Vec<String> {
-    let catalog = &state.named_catalog();
+    let catalog = &state.catalog_with_node_names();
     let mut lines = match (state.screens.top(), state.screens.lab()) {
-        (Screen::Help(_), _) => return help::key_rows(state).iter().map(help_line).collect(),
+        (Screen::Help { .. }, _) => return help::key_rows(state).iter().map(help_line).collect(),
         (Screen::Overlay(overlay), Some(lab)) => overlay.screen_reader_lines(lab, catalog),
         (Screen::Lab(lab), _) => lab::view::screen_reader_lines(Context { theme: state.theme, catalog, lab }),
         (Screen::Lesson(screen), _) => lesson_lines(screen, catalog),
@@ -52,10 +52,12 @@ fn help_line(row: &HelpRow) -> String {
 
 /// The details of the selected statement or exam question, or else the selected item of the list.
 fn home_lines(state: &State, catalog: &MessageCatalog) -> Vec<String> {
-    if state.home.filter.is_none() {
-        match state.home.open {
-            Some(STATEMENTS) => return sheet_lines(&article::details(state)),
-            Some(REVIEW) => return sheet_lines(&review::details(catalog, state.home.selected)),
+    if state.home.search.is_none() {
+        match state.home.open_section_name {
+            Some(STATEMENTS_SECTION) => return sheet_lines(&article::details(state)),
+            Some(MODEL_ANSWERS_SECTION) => {
+                return sheet_lines(&review::details(catalog, state.home.selected));
+            }
             _ => {}
         }
     }
@@ -73,16 +75,16 @@ fn lesson_lines(screen: &LessonScreen, catalog: &MessageCatalog) -> Vec<String> 
     let runner = &screen.runner;
     let (title, progress) = screen.header(catalog);
     let mut lines = vec![title, progress];
-    if screen.why.is_none() {
-        lines.extend(plain(&runner.caption()));
-        lines.extend(runner.facts_before().iter().flat_map(|before| runner.changes(before)));
-        lines.extend(tracker::describe(&screen.overview.rounds, catalog));
-        lines.extend(runner.notes());
-        lines.extend(runner.measured());
+    if screen.why_explanation.is_none() {
+        lines.extend(plain_lines(&runner.caption()));
+        lines.extend(runner.facts_before().iter().flat_map(|before| runner.changed_node_lines(before)));
+        lines.extend(tracker::describe(&screen.board_state.rounds, catalog));
+        lines.extend(runner.note_lines());
+        lines.extend(runner.measurement_lines());
     }
 
-    lines.extend(sheet_lines(&screen.items(catalog)));
-    lines.extend(sheet_lines(&screen.arrows_in_words(catalog)));
+    lines.extend(sheet_lines(&screen.items_below_diagram(catalog)));
+    lines.extend(sheet_lines(&screen.in_flight_messages_as_text(catalog)));
     lines
 }
 
@@ -94,9 +96,9 @@ fn practice_lines(practice: &Practice, catalog: &MessageCatalog) -> Vec<String> 
     }
 
     if practice.is_asking() {
-        let case = practice.case();
+        let case = practice.current_question();
         lines.push(catalog.format(&case.intro()));
-        lines.extend(case.givens().lines(catalog));
+        lines.extend(case.given_state().lines(catalog));
         lines.extend(case.message_text().map(|message| catalog.format(&message)));
     }
     lines.extend(sheet_lines(&practice.items(catalog)));
@@ -110,14 +112,18 @@ fn sheet_lines(items: &[SheetItem]) -> Vec<String> {
 /// An item as one line, with its key, and with a symbol for what its color says.
 fn sheet_line(item: &SheetItem) -> String {
     let key = if item.key.is_empty() { String::new() } else { format!("{}: ", item.key) };
-    let text = plain(&item.blocks).join(" ");
+    let text = plain_lines(&item.blocks).join(" ");
     // The flag of a tone says whether an answer is correct, a goal is reached, or an option is selected.
     let mark = match item.role {
-        TextRole::Answer(true) | TextRole::Right | TextRole::Condition(true) => UNICODE.yes,
-        TextRole::Answer(false) | TextRole::BrokenCondition => UNICODE.no,
+        TextRole::Answer { is_correct: true }
+        | TextRole::CorrectOption
+        | TextRole::Condition { is_met: true } => UNICODE.yes,
+        TextRole::Answer { is_correct: false } | TextRole::ConditionNoLongerMet => UNICODE.no,
         TextRole::NewRule => UNICODE.star,
-        TextRole::Condition(false) => UNICODE.follower,
-        TextRole::OpenOption(true) | TextRole::Message(true) => UNICODE.selected,
+        TextRole::Condition { is_met: false } => UNICODE.follower,
+        TextRole::OpenOption { is_selected: true } | TextRole::Message { is_selected: true } => {
+            UNICODE.selected
+        }
         _ => return format!("{key}{text}"),
     };
     format!("{key}{mark} {text}")

@@ -26,7 +26,9 @@ pub enum Screen {
     Lab(Box<Lab>),
     Overlay(Box<Overlay>),
     /// The list of keys, with the index of its visible page.
-    Help(usize),
+    Help {
+        page: usize,
+    },
 }
 
 /// Where a screen lies in the stack. There is at most one on each level.
@@ -47,7 +49,7 @@ impl Screen {
             Screen::Lesson(_) | Screen::Practice(_) | Screen::Tradeoffs(_) => Level::Study,
             Screen::Lab(_) => Level::Lab,
             Screen::Overlay(_) => Level::Overlay,
-            Screen::Help(_) => Level::Help,
+            Screen::Help { .. } => Level::Help,
         }
     }
 }
@@ -85,8 +87,8 @@ impl Screens {
     finders!(Overlay, Overlay, overlay, overlay_mut);
 
     /// The index of the visible page of the help, if it is open.
-    pub fn help(&self) -> Option<usize> {
-        if let Screen::Help(page) = self.top() { Some(*page) } else { None }
+    pub fn help_page(&self) -> Option<usize> {
+        if let Screen::Help { page } = self.top() { Some(*page) } else { None }
     }
 
     /// The screen that gets the keys.
@@ -100,12 +102,12 @@ impl Screens {
     }
 
     /// The screen that fills the terminal. An overlay and the help cover only a part of it.
-    pub fn full(&self) -> &Screen {
+    pub fn full_screen(&self) -> &Screen {
         self.topmost_up_to(Level::Lab)
     }
 
-    /// Like [`full`](Self::full), but `None` for the home screen.
-    pub fn full_mut(&mut self) -> Option<&mut Screen> {
+    /// Like [`full_screen`](Self::full_screen), but `None` for the home screen.
+    pub fn full_screen_mut(&mut self) -> Option<&mut Screen> {
         self.open.iter_mut().rfind(|screen| screen.level() <= Level::Lab)
     }
 

@@ -19,44 +19,53 @@ use serde::Serialize;
 #[derive(Debug, Serialize)]
 pub struct Toolbar {
     /// The ways out of the screen, and in the lab what can happen to a message.
-    pub left: Vec<Item>,
+    #[serde(rename = "left")]
+    pub exit_buttons: Vec<Item>,
     /// The way back and the way forward.
-    pub middle: Vec<Item>,
+    #[serde(rename = "middle")]
+    pub step_buttons: Vec<Item>,
     /// The screen's other actions.
-    pub right: Vec<Item>,
+    #[serde(rename = "right")]
+    pub other_buttons: Vec<Item>,
     /// Whether `shift-tab` moves the keyboard's focus here, because it has nothing to go back to among the cells.
-    pub is_before_focus: bool,
+    #[serde(rename = "is_before_focus")]
+    pub takes_shift_tab: bool,
 }
 
 impl Toolbar {
     /// The buttons of the current screen.
     pub fn of(state: &State) -> Toolbar {
-        let catalog = &state.named_catalog();
+        let catalog = &state.catalog_with_node_names();
         let is_main_list = state.is_home() && binding_of(state, "esc").is_none();
         let home = Item::button("home", catalog.get("keys.home"), (!is_main_list).then_some(UiCommand::Home));
-        let share = Item::button("share", catalog.get("browser.share"), [UiCommand::Share]);
+        let share = Item::button("share", catalog.get("browser.share"), [UiCommand::ShareLink]);
 
-        let mut left = vec![home, share];
+        let mut exit_buttons = vec![home, share];
         if returns_elsewhere(state) {
-            left.push(key_button(state, "leave", "esc", "keys.close"));
+            exit_buttons.push(key_button(state, "leave", "esc", "keys.close"));
         }
         if let Screen::Lab(lab) = state.screens.below_help() {
             let deliver = view::touch::button(lab, LabAction::Deliver, catalog.get("browser.deliver"));
-            left.push(view::touch::offer_button(lab, catalog).unwrap_or(deliver));
-            left.push(view::touch::button(lab, LabAction::Drop, catalog.get("keys.drop")));
+            exit_buttons.push(view::touch::accept_hint_button(lab, catalog).unwrap_or(deliver));
+            exit_buttons.push(view::touch::button(lab, LabAction::Drop, catalog.get("keys.drop")));
         }
 
-        let is_before_focus = match state.screens.top() {
+        let takes_shift_tab = match state.screens.top() {
             Screen::Overlay(_) => false,
-            Screen::Lab(lab) => lab.panes.focus() == Pane::InFlight && lab.panes.side().is_none(),
+            Screen::Lab(lab) => lab.panes.focus() == Pane::InFlight && lab.panes.side_pane().is_none(),
             _ => true,
         };
-        Toolbar { left, middle: back_and_forward(state), right: other_actions(state), is_before_focus }
+        Toolbar {
+            exit_buttons,
+            step_buttons: back_and_forward(state),
+            other_buttons: other_actions(state),
+            takes_shift_tab,
+        }
     }
 
     /// The enabled button with this name.
     pub fn button(&self, name: &str) -> Option<&Item> {
-        let mut buttons = self.left.iter().chain(&self.middle).chain(&self.right);
+        let mut buttons = self.exit_buttons.iter().chain(&self.step_buttons).chain(&self.other_buttons);
         buttons.find(|button| button.name == name && !button.commands.is_empty())
     }
 }
@@ -73,7 +82,7 @@ fn returns_elsewhere(state: &State) -> bool {
 }
 
 fn back_and_forward(state: &State) -> Vec<Item> {
-    let catalog = &state.named_catalog();
+    let catalog = &state.catalog_with_node_names();
     let back = |key| key_button(state, "back", key, "keys.back");
     let main = |key, otherwise| Item { look: Look::Main, ..key_button(state, "next", key, otherwise) };
 
@@ -83,7 +92,7 @@ fn back_and_forward(state: &State) -> Vec<Item> {
         Screen::Lab(lab) => {
             let forward = if lab.run.mode.is_task_solved() {
                 main("space", "keys.go-on")
-            } else if lab.run.is_watching() {
+            } else if lab.run.is_in_bug_story() {
                 main("g", "keys.go-on")
             } else {
                 main("→", "keys.phase")
@@ -92,12 +101,12 @@ fn back_and_forward(state: &State) -> Vec<Item> {
         }
         Screen::Overlay(overlay) => match overlay.as_ref() {
             Overlay::Prompt(_) => {
-                vec![back("esc"), Item::main(catalog.get("keys.confirm"), [UiCommand::Open])]
+                vec![back("esc"), Item::main_button(catalog.get("keys.confirm"), [UiCommand::OpenSelected])]
             }
             Overlay::Links(_) | Overlay::Form(_) => {
                 vec![back("esc"), main("enter", "keys.confirm")]
             }
-            Overlay::Menu(menu) if menu.kind == MenuKind::BreakRule => {
+            Overlay::Menu(menu) if menu.kind == MenuKind::FeaturedBugs => {
                 vec![back("esc"), main("g", "failure.key-watch")]
             }
             Overlay::Menu(_) => vec![back("esc")],
@@ -109,7 +118,7 @@ fn back_and_forward(state: &State) -> Vec<Item> {
 }
 
 fn other_actions(state: &State) -> Vec<Item> {
-    let catalog = &state.named_catalog();
+    let catalog = &state.catalog_with_node_names();
     match state.screens.below_help() {
         Screen::Lab(lab) => {
             let mut actions = view::touch::node_actions(lab, catalog);
@@ -125,5 +134,5 @@ fn other_actions(state: &State) -> Vec<Item> {
 
 /// The button for a key. While the key does nothing, it is disabled and shows the catalog entry `otherwise`.
 fn key_button(state: &State, name: &str, key: &'static str, otherwise: &str) -> Item {
-    Item::bound(name, binding_of(state, key), otherwise, &state.named_catalog())
+    Item::for_binding(name, binding_of(state, key), otherwise, &state.catalog_with_node_names())
 }

@@ -13,7 +13,7 @@ use crate::tui::lab::picture::marks;
 use crate::tui::lab::view;
 use crate::tui::terminal::KeyCode;
 use crate::tui::widgets::paint::Painter;
-use crate::tui::widgets::touch::{Item, Look, Panel, Picture, capitalized};
+use crate::tui::widgets::touch::{Item, Look, Panel, PictureSize, capitalized};
 use crate::tui::{home, lesson, practice, tradeoffs};
 use ratatui::buffer::Buffer;
 
@@ -36,14 +36,14 @@ const OTHER_KEYS: [(&str, &str); 13] = [
 
 /// The text and the buttons of the current screen.
 pub fn panel(state: &State) -> Panel {
-    Panel { more_below: state.catalog().get("browser.more-below").into(), ..top_panel(state) }
+    Panel { more_below_label: state.catalog().get("browser.more-below").into(), ..top_panel(state) }
 }
 
 fn top_panel(state: &State) -> Panel {
-    let catalog = &state.named_catalog();
+    let catalog = &state.catalog_with_node_names();
     let context = state.screens.lab().map(|lab| Context { theme: state.theme, catalog, lab });
     let mut panel = match (state.screens.top(), context) {
-        (Screen::Help(_), _) => return other_actions(state),
+        (Screen::Help { .. }, _) => return other_actions(state),
         (Screen::Overlay(overlay), Some(cx)) => {
             return Panel { notice: view::touch::notice(cx), ..overlay.touch_panel(cx.lab, catalog) };
         }
@@ -63,32 +63,32 @@ fn top_panel(state: &State) -> Panel {
 
 /// The menu that takes the place of the help: the actions without a button of their own, and the settings.
 fn other_actions(state: &State) -> Panel {
-    let catalog = &state.named_catalog();
+    let catalog = &state.catalog_with_node_names();
     let mut panel =
-        Panel { title: catalog.get("browser.more").into(), page: "more".into(), ..Panel::default() };
+        Panel { title: catalog.get("browser.more").into(), page_id: "more".into(), ..Panel::default() };
 
     if let Some(lab) = state.screens.lab() {
-        panel.add(view::touch::other_actions(lab, catalog));
+        panel.add(view::touch::more_menu_items(lab, catalog));
     } else {
         for (label, name) in OTHER_KEYS {
             if let Some((description, command)) = binding_of(state, label) {
-                panel.add([choice(name, &catalog.format(&description), command)]);
+                panel.add([choice_item(name, &catalog.format(&description), command)]);
             }
         }
         if let Some(command) = command_of(state, "pgdn").filter(|command| *command == UiCommand::SkipPage) {
-            panel.add([choice("skip", catalog.get("browser.skip"), command)]);
+            panel.add([choice_item("skip", catalog.get("browser.skip"), command)]);
         }
     }
     panel.add([
-        choice("share", catalog.get("browser.share"), UiCommand::Share),
-        choice("export", catalog.get("browser.take-along"), UiCommand::ExportProgress),
+        choice_item("share", catalog.get("browser.share"), UiCommand::ShareLink),
+        choice_item("export", catalog.get("browser.take-along"), UiCommand::ExportProgress),
         Item::text(Look::Heading, catalog.get("browser.settings")),
-        choice("language", catalog.get("keys.language"), UiCommand::Language),
-        choice("detail", catalog.get("keys.words"), UiCommand::ToggleDetail),
-        choice("theme", catalog.get("keys.theme"), UiCommand::Theme),
+        choice_item("language", catalog.get("keys.language"), UiCommand::NextLanguage),
+        choice_item("detail", catalog.get("keys.words"), UiCommand::ToggleDetail),
+        choice_item("theme", catalog.get("keys.theme"), UiCommand::NextTheme),
     ]);
     if let Screen::Lesson(lesson) = state.screens.below_help() {
-        for row in marks::of_lesson(&lesson.runner.facts(), state.theme, catalog) {
+        for row in marks::lesson_legend(&lesson.runner.facts(), state.theme, catalog) {
             let look = if row.label.is_empty() { Look::Heading } else { Look::Dim };
             panel.add([Item::text(look, format!("{} {}", row.label, row.description).trim_start())]);
         }
@@ -98,7 +98,7 @@ fn other_actions(state: &State) -> Panel {
     panel
 }
 
-pub(crate) fn choice(name: &str, label: &str, command: UiCommand) -> Item {
+pub(crate) fn choice_item(name: &str, label: &str, command: UiCommand) -> Item {
     Item::choice(name, &capitalized(label), [command])
 }
 
@@ -110,18 +110,18 @@ pub fn render(state: &mut State, panel: &Panel, buffer: &mut Buffer) {
 fn render_step(state: &mut State, panel: &Panel, buffer: &mut Buffer) {
     let area = buffer.area;
     let theme = state.theme;
-    let catalog = &state.named_catalog();
+    let catalog = &state.catalog_with_node_names();
     let mut painter = Painter::new(buffer, theme, catalog);
     painter.clear(area, theme.background);
 
     let (min_columns, min_rows) = MIN_SIZE;
-    if panel.picture != Picture::Hidden && area.width >= min_columns && area.height >= min_rows {
+    if panel.picture != PictureSize::Hidden && area.width >= min_columns && area.height >= min_rows {
         if state.screens.lab().is_none()
             && let Some(screen) = state.screens.lesson_mut()
         {
             lesson::touch::update_layout(screen, area);
         }
-        match state.screens.full() {
+        match state.screens.full_screen() {
             Screen::Lab(lab) => view::touch::draw(&mut painter, Context { theme, catalog, lab }),
             Screen::Lesson(screen) => lesson::touch::draw(&mut painter, screen),
             Screen::Practice(practice) => practice::touch::draw(&mut painter, area, practice),
@@ -135,8 +135,8 @@ fn render_step(state: &mut State, panel: &Panel, buffer: &mut Buffer) {
     let has_selectable_nodes =
         state.screens.overlay().is_none() && (state.screens.lab().is_some() || is_turn);
     if !has_selectable_nodes && !matches!(state.screens.top(), Screen::Tradeoffs(_)) {
-        painter.click(area, panel.on_picture.clone());
+        painter.register_click(area, panel.on_picture_tap.clone());
     }
-    painter.check_frame();
+    painter.assert_no_torn_text();
     state.hit_map = painter.hit_map;
 }

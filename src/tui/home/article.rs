@@ -31,11 +31,11 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, state: &State) {
             heading_above(index, catalog).map(|heading| SheetItem::plain(TextRole::Important, heading)),
         );
 
-        let tone = TextRole::OpenOption(index == state.home.selected);
+        let tone = TextRole::OpenOption { is_selected: index == state.home.selected };
         let (mark, _) = verdict_mark(state, statement.verdict);
-        let mark = if state.home.fact_check.is_open(statement) { "?" } else { mark };
+        let mark = if state.home.fact_check.is_unjudged(statement) { "?" } else { mark };
         let item = SheetItem::plain(tone, statement.text(catalog.language));
-        items.push(item.keyed(mark, Click::Option(index)));
+        items.push(item.with_key(mark, Click::ChooseOption(index)));
     }
 
     draw_list(painter, area, state, catalog.get("article.list"), &items, &details(state));
@@ -44,7 +44,7 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, state: &State) {
 /// The details of the selected statement.
 pub fn details(state: &State) -> Vec<SheetItem> {
     let statement = &statements()[state.home.selected];
-    if state.home.fact_check.is_open(statement) {
+    if state.home.fact_check.is_unjudged(statement) {
         return vec![SheetItem::plain(TextRole::Explanation, state.catalog().get("article.unjudged"))];
     }
     verdict(state, statement)
@@ -58,7 +58,7 @@ pub fn heading_above(index: usize, catalog: &MessageCatalog) -> Option<String> {
 }
 
 /// A verdict as an answer to choose.
-pub fn option(key: char, verdict: StatementVerdict, catalog: &MessageCatalog) -> String {
+pub fn verdict_option(key: char, verdict: StatementVerdict, catalog: &MessageCatalog) -> String {
     format!(
         "{key}  {}",
         catalog.fill("article.option", &[("verdict", verdict_name(verdict, catalog).into())])
@@ -99,8 +99,9 @@ pub fn draw_list(
     };
 
     let list_rows = lay_out(items, list_area.width.into(), Compactness::NoEmptyRows, 0);
-    let list_top = first_visible_row(&list_rows, selected, list_area.height.into(), painter.hit_map.list_top);
-    painter.hit_map.list_top = list_top;
+    let list_top =
+        first_visible_row(&list_rows, selected, list_area.height.into(), painter.hit_map.list_scroll);
+    painter.hit_map.list_scroll = list_top;
     sheet::draw(painter, list_area, &list_rows[list_top..], sheet::NO_HUES);
 
     let details_top = state.home.scroll.min(detail_rows.len().saturating_sub(1));
@@ -125,7 +126,7 @@ fn split_stacked(area: Rect, detail_rows: u16) -> (Rect, Rect) {
 
 /// Scrolls the list from its `earlier` position just far enough to show the selected item, without hiding its first row.
 fn first_visible_row(rows: &[SheetRow], selected: usize, room: usize, earlier: usize) -> usize {
-    let click = Click::Option(selected);
+    let click = Click::ChooseOption(selected);
     let item_start = rows.iter().position(|row| row.click == click).unwrap_or(0);
     let item_height = rows.iter().filter(|row| row.click == click).count();
 
@@ -142,9 +143,9 @@ fn verdict(state: &State, statement: &Statement) -> Vec<SheetItem> {
     let name = verdict_name(statement.verdict, catalog);
 
     let mut items = vec![
-        SheetItem::plain(tone, name).keyed(mark, Click::None),
-        SheetItem::plain(TextRole::Important, statement.fact(catalog.language)),
-        SheetItem::plain(TextRole::Earlier, format!("§{}   {}", statement.section, statement.source)),
+        SheetItem::plain(tone, name).with_key(mark, Click::None),
+        SheetItem::plain(TextRole::Important, statement.correct_fact(catalog.language)),
+        SheetItem::plain(TextRole::EarlierText, format!("§{}   {}", statement.section, statement.source)),
     ];
     if let Some(card) = statement.lesson.as_deref().and_then(card) {
         items.push(SheetItem::plain(TextRole::Conclusion, lesson_link(card, catalog)));
@@ -156,9 +157,9 @@ fn verdict(state: &State, statement: &Statement) -> Vec<SheetItem> {
 fn verdict_mark(state: &State, verdict: StatementVerdict) -> (&'static str, TextRole) {
     let glyphs = state.theme.glyphs;
     match verdict {
-        StatementVerdict::Wrong => (glyphs.no, TextRole::Answer(false)),
-        StatementVerdict::Right => (glyphs.yes, TextRole::Answer(true)),
-        StatementVerdict::Half => (glyphs.candidate, TextRole::OpenOption(false)),
-        StatementVerdict::Vague => (glyphs.wait, TextRole::OpenOption(false)),
+        StatementVerdict::Wrong => (glyphs.no, TextRole::Answer { is_correct: false }),
+        StatementVerdict::Right => (glyphs.yes, TextRole::Answer { is_correct: true }),
+        StatementVerdict::Half => (glyphs.candidate, TextRole::OpenOption { is_selected: false }),
+        StatementVerdict::Vague => (glyphs.wait, TextRole::OpenOption { is_selected: false }),
     }
 }

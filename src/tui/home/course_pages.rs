@@ -1,7 +1,7 @@
 //! The course on the home screen: the learner's position, and the pages that replace the list. The fact-check is
 //! such a page too.
 
-use super::{ARTICLE, CLOSING, SCORE};
+use super::{CLOSING_PAGE, FACT_CHECK_PAGE, PART_SCORE_PAGE};
 use crate::i18n::MessageCatalog;
 use crate::teaching::lesson::course::pages;
 use crate::teaching::lesson::library::LessonCard;
@@ -20,17 +20,20 @@ pub fn headline(state: &State) -> String {
     let (lesson, lessons) = course.position();
     let minutes: u64 = course.remaining().map(|card| u64::from(card.minutes)).sum();
 
-    if course.remaining().next().is_none() && !state.home.is_new() {
-        return state.home.scores.completion(state.catalog());
+    if course.remaining().next().is_none() && !state.home.is_new_learner() {
+        return state.home.scores.completion_sentence(state.catalog());
     }
 
-    let key = if state.home.is_new() { "home.welcome" } else { "course.position" };
+    let key = if state.home.is_new_learner() { "home.welcome" } else { "course.position" };
     let values = [("lesson", lesson.into()), ("lessons", lessons.into()), ("minutes", minutes.into())];
     state.catalog().fill(key, &values)
 }
 
 /// The number of these lessons and their duration.
-pub fn length(lessons: impl Iterator<Item = &'static LessonCard>, catalog: &MessageCatalog) -> String {
+pub fn count_and_duration(
+    lessons: impl Iterator<Item = &'static LessonCard>,
+    catalog: &MessageCatalog,
+) -> String {
     let durations: Vec<u64> = lessons.map(|card| card.minutes.into()).collect();
     let minutes: u64 = durations.iter().sum();
     catalog.fill("course.length", &[("count", durations.len().into()), ("minutes", minutes.into())])
@@ -39,7 +42,7 @@ pub fn length(lessons: impl Iterator<Item = &'static LessonCard>, catalog: &Mess
 /// The title of the open page.
 pub fn title(state: &State) -> String {
     match state.home.course_page() {
-        Some(ARTICLE) => state.home.fact_check.title(state.catalog()),
+        Some(FACT_CHECK_PAGE) => state.home.fact_check.title(state.catalog()),
         _ => state.catalog().get("course.title").into(),
     }
 }
@@ -49,10 +52,10 @@ pub fn text(state: &State) -> Vec<SheetItem> {
     let home = &state.home;
     let catalog = state.catalog();
     match home.course_page() {
-        Some(ARTICLE) => home.fact_check.text(catalog),
-        Some(SCORE) => home.scores.page(home.scored_part, catalog),
-        Some(CLOSING) => pages::closing(home.scores.completion(catalog), catalog),
-        _ => pages::choice(catalog),
+        Some(FACT_CHECK_PAGE) => home.fact_check.text(catalog),
+        Some(PART_SCORE_PAGE) => home.scores.part_score_page(home.scored_part, catalog),
+        Some(CLOSING_PAGE) => pages::closing_page(home.scores.completion_sentence(catalog), catalog),
+        _ => pages::part_choice_page(catalog),
     }
 }
 

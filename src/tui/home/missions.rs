@@ -40,7 +40,7 @@ impl MissionCard {
 
     pub fn is_solved(&self, progress: &Progress) -> bool {
         let record = progress.lessons.get(&self.lesson.id);
-        record.is_some_and(|record| record.others.contains_key(&solved_key(&self.task)))
+        record.is_some_and(|record| record.other_keys.contains_key(&solved_key(&self.task)))
     }
 }
 
@@ -49,8 +49,9 @@ pub fn missions() -> &'static [MissionCard] {
     static MISSIONS: OnceLock<Vec<MissionCard>> = OnceLock::new();
     MISSIONS.get_or_init(|| {
         let mut missions = Vec::new();
-        for lesson in course::route() {
-            missions.extend(lesson.mission_heads().filter_map(|head| MissionCard::read(lesson, head)));
+        for lesson in course::course_lessons() {
+            missions
+                .extend(lesson.mission_top_level_keys().filter_map(|head| MissionCard::read(lesson, head)));
         }
         missions
     })
@@ -64,9 +65,9 @@ pub(super) fn items(group: &str) -> Vec<HomeItem> {
 }
 
 fn group_of(challenge: &LessonCard) -> &'static str {
-    if challenge.is_secret() {
+    if challenge.has_secret_bug() {
         HIDDEN_BUGS
-    } else if challenge.counts_events() {
+    } else if challenge.scores_by_event_count() {
         SHORTEST_RUNS
     } else {
         LAB_MISSIONS

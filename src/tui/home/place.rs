@@ -1,6 +1,6 @@
 //! A *place* on the home screen: a list and its selected row. `esc` returns to the place that was left.
 
-use super::{Home, HomeItem, HomeSearch, NO_SELECTION, parent};
+use super::{Home, HomeItem, HomeSearch, NO_SELECTION, parent_section};
 
 #[derive(Debug)]
 pub(super) struct Place {
@@ -15,16 +15,17 @@ pub(super) struct Place {
 impl Home {
     /// Whether a section is open, or `esc` will return to it.
     pub(super) fn has_place_in(&self, section: &'static str) -> bool {
-        self.open == Some(section) || self.earlier_places.iter().any(|place| place.open == Some(section))
+        self.open_section_name == Some(section)
+            || self.earlier_places.iter().any(|place| place.open == Some(section))
     }
 
     /// The place that is shown. It takes the search with it.
     pub(super) fn take_place(&mut self) -> Place {
         let kind = self.selected_item().map(HomeItem::kind);
         Place {
-            open: self.open,
-            rules_of: self.rules_of,
-            filter: self.filter.take(),
+            open: self.open_section_name,
+            rules_of: self.practice_protocol,
+            filter: self.search.take(),
             selected: self.selected,
             kind,
         }
@@ -37,19 +38,19 @@ impl Home {
     }
 
     pub(crate) fn open_section(&mut self, section: &'static str) {
-        if self.open != Some(section) || self.filter.is_some() {
+        if self.open_section_name != Some(section) || self.search.is_some() {
             self.remember_place();
         }
-        self.open = Some(section);
-        self.rules_of = None;
+        self.open_section_name = Some(section);
+        self.practice_protocol = None;
         self.reset_selection();
         self.scroll = 0;
     }
 
     pub(super) fn return_to(&mut self, place: Place) {
-        self.open = place.open;
-        self.rules_of = place.rules_of;
-        self.filter = place.filter;
+        self.open_section_name = place.open;
+        self.practice_protocol = place.rules_of;
+        self.search = place.filter;
 
         let items = self.shown_items();
         let has_kind = |item: &HomeItem| Some(item.kind()) == place.kind;
@@ -67,10 +68,10 @@ impl Home {
             return self.return_to(place);
         }
 
-        self.filter = None;
-        self.rules_of = None;
-        if let Some(section) = self.open {
-            self.open = parent(section);
+        self.search = None;
+        self.practice_protocol = None;
+        if let Some(section) = self.open_section_name {
+            self.open_section_name = parent_section(section);
             self.select(|item| matches!(item, HomeItem::Section(name) if *name == section));
         }
     }

@@ -13,10 +13,11 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, state: &State) {
     let selected = state.home.selected;
 
     let mut items = Vec::new();
-    for (index, answer) in tracks::answers().iter().enumerate() {
+    for (index, answer) in tracks::model_answers().iter().enumerate() {
         let question = answer.exam().question(catalog.language);
         items.push(
-            SheetItem::new(TextRole::OpenOption(index == selected), question).keyed("", Click::Option(index)),
+            SheetItem::new(TextRole::OpenOption { is_selected: index == selected }, question)
+                .with_key("", Click::ChooseOption(index)),
         );
     }
 
@@ -25,17 +26,17 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, state: &State) {
 
 /// The answer to a question, its source, and the lesson that explains it.
 pub fn details(catalog: &MessageCatalog, selected: usize) -> Vec<SheetItem> {
-    let answers = tracks::answers();
+    let answers = tracks::model_answers();
     let answer = &answers[selected.min(answers.len() - 1)];
     let exam = answer.exam();
 
     let subject = catalog.get(&format!("exam.subject-{}", answer.subject)).to_string();
     let mut details = vec![
-        SheetItem::plain(TextRole::Earlier, subject),
+        SheetItem::plain(TextRole::EarlierText, subject),
         SheetItem::new(TextRole::Important, exam.answer(catalog.language)),
     ];
     if let Some(citation) = &exam.cite {
-        details.push(SheetItem::plain(TextRole::Earlier, citation.clone()));
+        details.push(SheetItem::plain(TextRole::EarlierText, citation.clone()));
     }
 
     let title = answer.card.heading(catalog.language);

@@ -1,15 +1,15 @@
 //! The search of the home screen: what is typed, and what it finds. [`findable`] lists what it offers besides lessons.
 
 use super::{
-    ARTICLE, EARLIER_RUNS, HomeItem, INCIDENTS, LESSONS, MISSIONS, PRACTICE, REVIEW, SHORT, TRADEOFFS,
-    missions, outages,
+    EARLIER_RUNS_SECTION, EXAM_TRACK_SECTION, FACT_CHECK_PAGE, HomeItem, INCIDENTS_SECTION, LESSONS_SECTION,
+    MISSIONS_SECTION, MODEL_ANSWERS_SECTION, PRACTICE_SECTION, TRADEOFFS_SECTION, missions, outages,
 };
 use crate::catalog::PROTOCOLS;
 use crate::experiments::tradeoffs::questions;
 use crate::i18n::MessageCatalog;
 use crate::model::UiText;
 use crate::session::situations;
-use crate::teaching::lesson::index::{self, Document, Found, ItemIndex, Role};
+use crate::teaching::lesson::index::{self, Document, ItemIndex, MatchTarget, Role};
 use crate::teaching::lesson::library::library;
 use crate::tui::theme::ThemeName;
 use crate::tui::widgets::input::TextInput;
@@ -48,9 +48,9 @@ impl HomeSearch {
 
     fn search(&mut self, query: &str) -> Vec<HomeItem> {
         let results = self.index.search(query, &self.findable, Findable::describe);
-        let found = results.into_iter().map(|result| match result.found {
-            Found::Lesson(card) => HomeItem::Lesson(card),
-            Found::Item(position) => self.findable[position].item,
+        let found = results.into_iter().map(|result| match result.target {
+            MatchTarget::Lesson(card) => HomeItem::Lesson(card),
+            MatchTarget::Item(position) => self.findable[position].item,
         });
 
         // The title of a mission has common words, for which the long text of a lesson can score higher.
@@ -92,34 +92,34 @@ impl Findable {
         }
         if let HomeItem::Tradeoff(question) = self.item {
             let title = label.with("name", question.title.get(catalog.language).to_string());
-            let mut document = index::describe(&title, &[description], catalog);
+            let mut document = index::item_document(&title, &[description], catalog);
             document.push((Role::Summary, question.keywords.get(catalog.language).into()));
             return document;
         }
-        index::describe(&label, &[description], catalog)
+        index::item_document(&label, &[description], catalog)
     }
 }
 
 fn findable() -> Vec<Findable> {
     let mut all = vec![
-        Findable::new(HomeItem::BreakRule, "home.break", "home.about-break"),
-        Findable::new(HomeItem::Test, "home.test", "home.about-test"),
-        Findable::new(HomeItem::Judge, "home.judge", "home.about-judge"),
+        Findable::new(HomeItem::LabWithBugMenu, "home.break", "home.about-break"),
+        Findable::new(HomeItem::PlacementTest, "home.test", "home.about-test"),
+        Findable::new(HomeItem::JudgeLesson, "home.judge", "home.about-judge"),
         Findable::new(HomeItem::NightShift, "night.title", "night.about"),
         Findable::new(HomeItem::Saboteur, "saboteur.title", "saboteur.about"),
-        Findable::new(HomeItem::Section(TRADEOFFS), "tradeoffs.title", "tradeoffs.about"),
-        Findable::new(HomeItem::Section(MISSIONS), "mission.list", "mission.about-list"),
-        Findable::new(HomeItem::Section(PRACTICE), "home.practice", "home.about-practice"),
-        Findable::new(HomeItem::Section(LESSONS), "home.all", "home.about-all"),
-        Findable::new(HomeItem::Section(SHORT), "exam.short", "exam.about-short"),
-        Findable::new(HomeItem::Section(REVIEW), "exam.revise", "exam.about-revise"),
-        Findable::new(HomeItem::Section(INCIDENTS), "home.incidents", "home.about-incidents"),
-        Findable::new(HomeItem::Section(EARLIER_RUNS), "home.runs", "home.about-runs"),
-        Findable::new(HomeItem::Section(ARTICLE), "home.article", "home.about-article"),
+        Findable::new(HomeItem::Section(TRADEOFFS_SECTION), "tradeoffs.title", "tradeoffs.about"),
+        Findable::new(HomeItem::Section(MISSIONS_SECTION), "mission.list", "mission.about-list"),
+        Findable::new(HomeItem::Section(PRACTICE_SECTION), "home.practice", "home.about-practice"),
+        Findable::new(HomeItem::Section(LESSONS_SECTION), "home.all", "home.about-all"),
+        Findable::new(HomeItem::Section(EXAM_TRACK_SECTION), "exam.short", "exam.about-short"),
+        Findable::new(HomeItem::Section(MODEL_ANSWERS_SECTION), "exam.revise", "exam.about-revise"),
+        Findable::new(HomeItem::Section(INCIDENTS_SECTION), "home.incidents", "home.about-incidents"),
+        Findable::new(HomeItem::Section(EARLIER_RUNS_SECTION), "home.runs", "home.about-runs"),
+        Findable::new(HomeItem::Section(FACT_CHECK_PAGE), "home.article", "home.about-article"),
     ];
     // A web page has no command line.
     if cfg!(feature = "terminal") {
-        all.push(Findable::new(HomeItem::Write, "home.write", "home.about-write"));
+        all.push(Findable::new(HomeItem::WriteServer, "home.write", "home.about-write"));
     }
 
     for entry in PROTOCOLS {

@@ -4,7 +4,8 @@
 //! item: the statements of a tutorial, and the questions for an exam.
 
 use super::{
-    ARTICLE, CHOICE, CLOSING, HomeItem, REVIEW, SCORE, STATEMENTS, article, course_pages, lines, review,
+    CLOSING_PAGE, FACT_CHECK_PAGE, HomeItem, MODEL_ANSWERS_SECTION, PART_CHOICE_PAGE, PART_SCORE_PAGE,
+    STATEMENTS_SECTION, article, course_pages, lines, review,
 };
 use crate::teaching::lesson::article::statements;
 use crate::teaching::lesson::sheet::{SheetItem, TextRole};
@@ -12,17 +13,17 @@ use crate::teaching::lesson::{index, tracks};
 use crate::tui::action::UiCommand;
 use crate::tui::app::State;
 use crate::tui::app::bindings::{binding_of, command_of};
-use crate::tui::widgets::touch::{Item, Look, Panel, Picture, ScreenKind, text};
+use crate::tui::widgets::touch::{Item, Look, Panel, PictureSize, ScreenKind, text};
 
 /// The list that is open: the results of a search, a page of the course, a section, or the main list.
 pub fn panel(state: &State) -> Panel {
     let catalog = state.catalog();
     let home = &state.home;
-    let query = home.filter.as_ref().map(|filter| filter.text());
+    let query = home.search.as_ref().map(|filter| filter.text());
     let close = command_of(state, "esc");
     let mut panel = Panel {
         screen: ScreenKind::Home,
-        page: format!("home/{query:?}"),
+        page_id: format!("home/{query:?}"),
         title: "synod".into(),
         leave: close.map(|close| Item::button("leave", catalog.get("keys.close"), [close])),
         ..Panel::default()
@@ -32,9 +33,13 @@ pub fn panel(state: &State) -> Panel {
         show_search(&mut panel, state, query);
         return panel;
     }
-    match home.open {
-        Some(section @ (STATEMENTS | REVIEW)) => add_details_list(&mut panel, state, section),
-        Some(page @ (SCORE | CHOICE | CLOSING | ARTICLE)) => show_course_page(&mut panel, state, page),
+    match home.open_section_name {
+        Some(section @ (STATEMENTS_SECTION | MODEL_ANSWERS_SECTION)) => {
+            add_details_list(&mut panel, state, section)
+        }
+        Some(page @ (PART_SCORE_PAGE | PART_CHOICE_PAGE | CLOSING_PAGE | FACT_CHECK_PAGE)) => {
+            show_course_page(&mut panel, state, page)
+        }
         Some(section) => show_section(&mut panel, state, section),
         None => show_main_list(&mut panel, state),
     }
@@ -43,7 +48,7 @@ pub fn panel(state: &State) -> Panel {
 
 /// Shows the text field and the results. If the query names a feature that synod lacks, a line says so.
 fn show_search(panel: &mut Panel, state: &State, query: String) {
-    if let Some(notice) = index::absent(&query, state.catalog()) {
+    if let Some(notice) = index::uncovered_topic_notice(&query, state.catalog()) {
         panel.add([Item::text(Look::Strong, notice)]);
     }
     add_items(panel, state);
@@ -55,33 +60,40 @@ fn show_search(panel: &mut Panel, state: &State, query: String) {
 fn show_course_page(panel: &mut Panel, state: &State, page: &str) {
     let catalog = state.catalog();
     panel.title = course_pages::title(state);
-    panel.page =
-        if page == ARTICLE { format!("{page}/{}", state.home.fact_check.current) } else { page.into() };
-    panel.add(course_pages::text(state).into_iter().filter_map(|item| text::of_sheet(item, catalog)));
+    panel.page_id = if page == FACT_CHECK_PAGE {
+        format!("{page}/{}", state.home.fact_check.claim_index)
+    } else {
+        page.into()
+    };
+    panel.add(course_pages::text(state).into_iter().filter_map(|item| text::from_sheet_item(item, catalog)));
     add_items(panel, state);
 
     if state.home.is_asking() {
-        let has_answer =
-            matches!(state.home.items(state.language).get(state.home.selected), Some(HomeItem::Verdict(..)));
-        panel.controls =
-            vec![vec![Item::main(catalog.get("keys.answer"), has_answer.then_some(UiCommand::Open))]];
+        let has_answer = matches!(
+            state.home.items(state.language).get(state.home.selected),
+            Some(HomeItem::ClaimVerdict(..))
+        );
+        panel.controls = vec![vec![Item::main_button(
+            catalog.get("keys.answer"),
+            has_answer.then_some(UiCommand::OpenSelected),
+        )]];
     }
 }
 
 fn show_section(panel: &mut Panel, state: &State, section: &str) {
-    panel.title = lines::path(state).unwrap_or_default();
-    panel.page = format!("home/{section}/{:?}", state.home.rules_of);
+    panel.title = lines::breadcrumb(state).unwrap_or_default();
+    panel.page_id = format!("home/{section}/{:?}", state.home.practice_protocol);
     add_items(panel, state);
 }
 
 fn show_main_list(panel: &mut Panel, state: &State) {
     let catalog = state.catalog();
-    panel.picture = Picture::Small;
+    panel.picture = PictureSize::Small;
     panel.add([Item::text(Look::Strong, course_pages::headline(state))]);
     add_items(panel, state);
     panel.controls = vec![vec![
-        Item::button("language", catalog.get("keys.language"), [UiCommand::Language]),
-        Item::button("find", catalog.get("keys.find"), [UiCommand::Find]),
+        Item::button("language", catalog.get("keys.language"), [UiCommand::NextLanguage]),
+        Item::button("find", catalog.get("keys.find"), [UiCommand::StartSearch]),
     ]];
 }
 
@@ -112,23 +124,29 @@ fn add_details_list(panel: &mut Panel, state: &State, section: &str) {
     let selected = state.home.selected;
 
     let mut items = Vec::new();
-    let details = if section == STATEMENTS {
+    let details = if section == STATEMENTS_SECTION {
         panel.title = catalog.get("article.list").into();
         for statement in statements() {
-            items.push(SheetItem::plain(TextRole::OpenOption(false), statement.text(catalog.language)));
+            items.push(SheetItem::plain(
+                TextRole::OpenOption { is_selected: false },
+                statement.text(catalog.language),
+            ));
         }
         article::details(state)
     } else {
         panel.title = catalog.get("exam.revise").into();
-        for answer in tracks::answers().iter() {
-            items.push(SheetItem::new(TextRole::OpenOption(false), answer.exam().question(catalog.language)));
+        for answer in tracks::model_answers().iter() {
+            items.push(SheetItem::new(
+                TextRole::OpenOption { is_selected: false },
+                answer.exam().question(catalog.language),
+            ));
         }
         review::details(catalog, selected)
     };
-    panel.page = section.into();
+    panel.page_id = section.into();
 
     for (index, item) in items.into_iter().enumerate() {
-        if section == STATEMENTS {
+        if section == STATEMENTS_SECTION {
             panel
                 .add(article::heading_above(index, catalog).map(|heading| Item::text(Look::Strong, heading)));
         }
@@ -141,12 +159,12 @@ fn add_details_list(panel: &mut Panel, state: &State, section: &str) {
         }]);
 
         if is_open {
-            let details = details.iter().filter_map(|item| text::of_sheet(item.clone(), catalog));
+            let details = details.iter().filter_map(|item| text::from_sheet_item(item.clone(), catalog));
             panel.add(details.map(|item| Item { indent: 1, ..item }));
         }
     }
 
     let (label, open) = binding_of(state, "enter").unzip();
     let label = catalog.format(&label.unwrap_or_else(|| "keys.lesson".into()));
-    panel.controls = vec![vec![Item::main(&label, open)]];
+    panel.controls = vec![vec![Item::main_button(&label, open)]];
 }

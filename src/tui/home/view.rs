@@ -1,7 +1,7 @@
 //! The home screen: a list, the description of its selected item, and an animated cluster where there is room.
 
-use super::lines::{HomeLine, lines, path};
-use super::{Home, REVIEW, STATEMENTS, article, course_pages, review};
+use super::lines::{HomeLine, breadcrumb, lines};
+use super::{Home, MODEL_ANSWERS_SECTION, STATEMENTS_SECTION, article, course_pages, review};
 use crate::diagram::board::BoardState;
 use crate::diagram::board::sizes::BoardSizes;
 use crate::teaching::lesson::{index, markup};
@@ -48,10 +48,10 @@ const MIN_RING_COLUMNS: u16 = 60;
 /// Draws the open list, or the page that takes its place.
 pub fn draw(painter: &mut Painter<'_>, area: Rect, state: &State) {
     let home = &state.home;
-    if home.open == Some(STATEMENTS) && home.filter.is_none() {
+    if home.open_section_name == Some(STATEMENTS_SECTION) && home.search.is_none() {
         return article::draw(painter, area, state);
     }
-    if home.open == Some(REVIEW) && home.filter.is_none() {
+    if home.open_section_name == Some(MODEL_ANSWERS_SECTION) && home.search.is_none() {
         return review::draw(painter, area, state);
     }
 
@@ -73,7 +73,7 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, state: &State) {
     for ((text, style), row) in header.iter().zip(list.rows()) {
         painter.put(row, (row.x, row.y), text, *style);
     }
-    if let Some(filter) = &home.filter {
+    if let Some(filter) = &home.search {
         draw_query(painter, Rect { height: 1, ..list }, &filter.input);
     }
     draw_list(painter, below(list, header.len() as u16), &lines, home);
@@ -86,7 +86,7 @@ fn draw_query(painter: &mut Painter<'_>, row: Rect, query: &TextInput) {
     let visible = query.visible(row.right().saturating_sub(start + 1).into(), theme.glyphs.more);
 
     painter.put(row, (start, row.y), &format!("{}▏", visible.text), theme.accent);
-    painter.hit_map.cursor = Some((start + visible.cursor, row.y));
+    painter.hit_map.text_cursor = Some((start + visible.cursor, row.y));
 }
 
 /// The rows to keep for a description. On a narrow screen, the longest one decides.
@@ -101,7 +101,7 @@ fn description_rows(area: Rect, lines: &[HomeLine], columns: u16) -> usize {
 /// The width of the list.
 fn list_columns(area: Rect, lines: &[HomeLine], home: &Home) -> u16 {
     let max_columns = area.width.saturating_sub(2);
-    if home.filter.is_some() {
+    if home.search.is_some() {
         return SEARCH_COLUMNS.min(max_columns);
     }
 
@@ -121,7 +121,7 @@ fn has_ring(terminal: Rect) -> bool {
 /// Draws the animation and the logo where they fit, and returns the room for a list of this size. A ring goes to the
 /// left of the list, and lanes go above it. During a search, nothing is drawn above the list.
 fn draw_pictures(painter: &mut Painter<'_>, area: Rect, list_size: Size, home: &Home) -> Rect {
-    let is_searching = home.filter.is_some();
+    let is_searching = home.search.is_some();
     let margin = u16::from(area.height >= ROOMY_HEIGHT);
     // The first row has the program's name, and the last one the footer.
     let mut inner = Rect { y: 1 + margin, height: area.height.saturating_sub(2 + 2 * margin), ..area };
@@ -184,13 +184,13 @@ fn draw_list(painter: &mut Painter<'_>, area: Rect, lines: &[HomeLine], home: &H
 fn header_rows(state: &State, columns: u16) -> Vec<(String, Style)> {
     let theme = state.theme;
     let mut header = Vec::new();
-    let heading = match &state.home.filter {
+    let heading = match &state.home.search {
         Some(filter) => {
             // The query takes this row.
             header.push((String::new(), theme.text));
-            index::absent(&filter.text(), state.catalog())
+            index::uncovered_topic_notice(&filter.text(), state.catalog())
         }
-        None => Some(path(state).unwrap_or_else(|| course_pages::headline(state))),
+        None => Some(breadcrumb(state).unwrap_or_else(|| course_pages::headline(state))),
     };
 
     if let Some(heading) = heading {
@@ -217,7 +217,7 @@ pub fn draw_animation(painter: &mut Painter<'_>, area: Rect, home: &Home) {
     let terminal = painter.buffer.area;
     let has_table = false;
     let sizes = BoardSizes::new(has_table, playback.diagrams(), &[], painter.catalog);
-    let ring = if has_ring(terminal) { sizes.with_ring(to_area(area)) } else { None };
+    let ring = if has_ring(terminal) { sizes.ring_layout(to_area(area)) } else { None };
     let layout = ring.unwrap_or_else(|| sizes.layout(to_area(area)));
     board::draw_network(painter, &layout, &Scene::of_playback(playback), &BoardState::default());
 }
@@ -228,11 +228,11 @@ fn draw_items(painter: &mut Painter<'_>, area: Rect, lines: &[HomeLine], selecte
     // A long list keeps its last row for the hint that it continues.
     let is_long = lines.len() > usize::from(area.height);
     let room = usize::from(area.height).saturating_sub(usize::from(is_long));
-    let shown = painter.scroll_list(&vec![1; lines.len()], selected, room);
+    let shown = painter.visible_list_range(&vec![1; lines.len()], selected, room);
 
     for (index, row) in shown.clone().zip(area.rows()) {
         draw_item(painter, row, &lines[index], index == selected);
-        painter.click(row, Some(lines[index].click(index)));
+        painter.register_click(row, Some(lines[index].click(index)));
     }
 
     if is_long && shown.end < lines.len() {
@@ -272,10 +272,10 @@ fn fitting_detail(detail: &str, room: usize) -> Option<&str> {
 
 /// The selected item with its description.
 pub fn screen_reader_lines(state: &State) -> Vec<String> {
-    let query = state.home.filter.as_ref().map(|filter| format!("/ {}", filter.text()));
-    let mut texts = Vec::from_iter(query.or_else(|| path(state)));
+    let query = state.home.search.as_ref().map(|filter| format!("/ {}", filter.text()));
+    let mut texts = Vec::from_iter(query.or_else(|| breadcrumb(state)));
     if state.home.course_page().is_some() {
-        texts.extend(course_pages::text(state).iter().flat_map(|item| markup::plain(&item.blocks)));
+        texts.extend(course_pages::text(state).iter().flat_map(|item| markup::plain_lines(&item.blocks)));
     }
     if let Some(line) = lines(state).into_iter().nth(state.home.selected) {
         texts.extend([line.text, line.detail]);
@@ -295,5 +295,5 @@ fn draw_language_key(painter: &mut Painter<'_>, columns: Range<u16>) {
 
     let area = Rect::new(start, 0, columns.end - start, 1);
     painter.put(area, area.as_position(), &text, painter.theme.dim);
-    painter.click(area, Some(UiCommand::Language));
+    painter.register_click(area, Some(UiCommand::NextLanguage));
 }

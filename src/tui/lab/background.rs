@@ -2,7 +2,7 @@
 
 use super::Lab;
 use super::panes::search::SearchTask;
-use super::panes::verdicts::update::Polled;
+use super::panes::verdicts::update::PollResult;
 use super::work_status::WorkStatus;
 use crate::util::background::LONG_SEARCH_SECONDS;
 use std::time::Duration;
@@ -16,8 +16,8 @@ const SLICE: Duration = Duration::from_millis(20);
 
 impl Lab {
     /// The time until the next slice of a command or the next poll of a search.
-    pub fn next_poll_in(&self) -> Option<Duration> {
-        if self.is_running() {
+    pub fn time_to_next_poll(&self) -> Option<Duration> {
+        if self.is_command_running() {
             Some(SLICE_PAUSE)
         } else if self.is_searching() || self.is_solver_running() || self.pending_view.is_some() {
             Some(SEARCH_POLL)
@@ -28,7 +28,7 @@ impl Lab {
 
     /// Gives a turn to the first kind of work that is in progress: a command, or else one of the searches.
     pub(super) fn continue_work(&mut self, elapsed: Duration) -> WorkStatus {
-        if self.is_running() {
+        if self.is_command_running() {
             return self.run_slice(SLICE);
         }
 
@@ -47,15 +47,15 @@ impl Lab {
 
     fn poll_verdicts(&mut self, elapsed: Duration) -> WorkStatus {
         match self.verdicts.poll(elapsed, &self.run, &self.panes) {
-            Polled::Idle => WorkStatus::Idle,
-            Polled::Impossible => WorkStatus::Finished,
-            Polled::Report { has_ended } => {
+            PollResult::Idle => WorkStatus::Idle,
+            PollResult::FailedToStart => WorkStatus::Finished,
+            PollResult::Report { has_ended } => {
                 self.update_hint();
                 WorkStatus::after_turn(has_ended)
             }
-            Polled::AwaitedAnswer => {
+            PollResult::AwaitedAnswer => {
                 self.update_hint();
-                self.look_around(Lab::watch);
+                self.keeping_resumable_run(Lab::advance_bug_story);
                 WorkStatus::Finished
             }
         }

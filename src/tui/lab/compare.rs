@@ -7,17 +7,18 @@ use crate::catalog::Setup;
 use crate::model::Diagnostic;
 use crate::session::compare::Variation;
 use crate::session::{OtherRun, Session};
-use crate::tui::home::{NODES, SEED};
+use crate::tui::home::{DEFAULT_LAB_NODES, DEFAULT_LAB_SEED};
 
 /// The user's cluster in a new comparison of the protocols.
 fn first_setup() -> Result<Setup, Diagnostic> {
-    Variation::main_setup_for_protocols(NODES, SEED).ok_or_else(|| Diagnostic::from_key("versus.impossible"))
+    Variation::main_setup_for_protocols(DEFAULT_LAB_NODES, DEFAULT_LAB_SEED)
+        .ok_or_else(|| Diagnostic::from_key("versus.impossible"))
 }
 
 impl Lab {
     /// A lab with Raft beside Multi-Paxos. It has no journal, so the user's last run can still be resumed.
-    pub(crate) fn comparing_protocols() -> Result<Lab, Diagnostic> {
-        let mut lab = Lab::unrecorded(Session::new(first_setup()?)?);
+    pub(crate) fn with_raft_beside_multi_paxos() -> Result<Lab, Diagnostic> {
+        let mut lab = Lab::without_journal(Session::new(first_setup()?)?);
         lab.compare(Some(OtherRun::SameFaults(Variation::Protocol)));
         Ok(lab)
     }
@@ -55,7 +56,7 @@ impl Lab {
     pub(crate) fn shows_comparison(&self) -> bool {
         self.run.compared_run().is_some()
             && self.search.is_none()
-            && self.panes.side().is_none()
+            && self.panes.side_pane().is_none()
             && matches!(self.panes.focus(), Pane::InFlight | Pane::Timeline)
             && !self.panes.has_sequence()
             && !self.panes.has_inspector()

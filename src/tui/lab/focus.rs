@@ -22,7 +22,7 @@ impl Lab {
         for request in requests {
             match request {
                 PaneRequest::Focus(pane) => self.focus(pane),
-                PaneRequest::ScrollTo(pane, offset) => self.scroll_to(pane, offset),
+                PaneRequest::ScrollTo { pane, offset } => self.scroll_to(pane, offset),
                 PaneRequest::Notify(text) => self.notice = Some(Notice::Info(text)),
                 PaneRequest::Refuse(why) => self.refuse(why),
                 PaneRequest::Run(command) => self.run_command(command),
@@ -35,14 +35,14 @@ impl Lab {
     /// Focuses a pane and opens it if necessary.
     pub fn focus(&mut self, pane: Pane) {
         self.panes.set_focus(pane);
-        self.selection.previews_node = false;
+        self.selection.previews_node_crash = false;
         self.load_focused_pane();
     }
 
     /// Computes what only the focused pane shows.
     fn load_focused_pane(&mut self) {
         if self.panes.focus() == Pane::Explanation {
-            self.explanation.add_links(self.run.session().history());
+            self.explanation.add_related_events(self.run.session().history());
         }
     }
 
@@ -67,8 +67,8 @@ impl Lab {
     }
 
     /// Scrolls a pane without focusing it.
-    pub fn wheel(&mut self, pane: Pane, by: isize, hit_map: &HitMap) {
-        let before = self.checkpoint();
+    pub fn scroll_pane(&mut self, pane: Pane, by: isize, hit_map: &HitMap) {
+        let before = self.undo_point();
         match pane {
             Pane::Timeline => self.carry_out(timeline::move_through_history(by, &self.run)),
             // The logs are scrolled from their newest entry backward.
@@ -78,7 +78,7 @@ impl Lab {
             }
             _ => self.move_selection(pane, by, hit_map),
         }
-        self.keep_checkpoint(before, false);
+        self.keep_undo_point(before, false);
     }
 
     /// Answers the arrow keys.
@@ -86,7 +86,7 @@ impl Lab {
         match self.panes.focus() {
             _ if self.is_focused_pane_fixed(hit_map) => self.refuse(UiText::plain("notice.all-shown")),
             Pane::Explanation => {
-                let request = self.explanation.select_link(by, &self.panes, hit_map);
+                let request = self.explanation.select_related_event(by, &self.panes, hit_map);
                 self.carry_out(request);
             }
             pane => self.move_selection(pane, by, hit_map),
@@ -99,7 +99,7 @@ impl Lab {
         let has_choice = match pane {
             Pane::InFlight | Pane::Algorithm | Pane::Nodes => true,
             Pane::Outlook => self.outlook.row_count(&self.run) > 1,
-            Pane::Explanation => !self.explanation.explained().links.is_empty(),
+            Pane::Explanation => !self.explanation.explained().related_events.is_empty(),
             Pane::Timeline => self.run.session().history().branches().len() > 1,
             Pane::Inspector | Pane::Verdicts | Pane::Guarantees | Pane::Clients | Pane::Printed => false,
         };
@@ -135,10 +135,10 @@ impl Lab {
     fn move_in_table(&mut self, by: isize, hit_map: &HitMap) {
         let logs_heading = self.run.cache().overview.table.columns.len();
         let can_scroll = by > 0 || self.panes.scroll(Pane::Nodes) > 0;
-        if self.panes.heading() == logs_heading && can_scroll {
+        if self.panes.selected_heading() == logs_heading && can_scroll {
             self.scroll(Pane::Nodes, by, hit_map);
         } else {
-            self.panes.select_heading(step_clamped(self.panes.heading(), by, logs_heading + 1));
+            self.panes.select_heading(step_clamped(self.panes.selected_heading(), by, logs_heading + 1));
         }
     }
 
@@ -162,14 +162,14 @@ impl Lab {
         match target {
             Target::Node(node) => self.select_node(node),
             // A click may hit a message that was still moving in the picture, but has arrived.
-            Target::Message(_) | Target::Timer(..) if !self.run.pending_events().contains(&target) => {}
-            Target::Message(_) | Target::Timer(..) => {
+            Target::Message(_) | Target::Timer { .. } if !self.run.pending_events().contains(&target) => {}
+            Target::Message(_) | Target::Timer { .. } => {
                 self.sequence.clear_selection();
                 self.selection.event = Some(target);
                 self.selection.node_selected_at = None;
-                self.selection.previews_node = false;
+                self.selection.previews_node_crash = false;
             }
-            Target::Entry(node, index) => {
+            Target::LogEntry { node, index } => {
                 self.selection.node = node;
                 let requests = self.explanation.explain_entry(node, index, &self.run);
                 self.carry_out(requests);
@@ -184,16 +184,16 @@ impl Lab {
                 }
             }
             Target::Branch(index) => self.carry_out([timeline::switch_to_branch(index, &self.run)]),
-            Target::Related(index) => self.explanation.select(index),
-            Target::Code(row) => self.algorithm.select(row),
-            Target::Prospect(index) => self.outlook.select(index),
-            Target::Heading(index) => self.panes.select_heading(index),
+            Target::RelatedEvent { index } => self.explanation.select(index),
+            Target::CodeRow(row) => self.algorithm.select(row),
+            Target::OutlookRow(index) => self.outlook.select(index),
+            Target::ColumnHeading(index) => self.panes.select_heading(index),
         }
     }
 
     fn select_node(&mut self, node: NodeId) {
         self.selection.node = node;
-        self.selection.is_node_pinned = true;
+        self.selection.is_node_chosen_by_user = true;
         self.selection.node_selected_at = Some(self.run.cache().moment);
         let earlier_hint = self.hint.take();
         self.update_hint();
@@ -203,7 +203,7 @@ impl Lab {
         let hint_named_node =
             earlier_hint.as_ref().is_some_and(|hint| hint.arguments.contains(&("node", node.into())));
         let was_asked_for = hint_named_node && earlier_hint != self.hint;
-        self.selection.previews_node = !was_asked_for && !self.clock.playing;
+        self.selection.previews_node_crash = !was_asked_for && !self.playback.playing;
     }
 
     /// The step that is selected in the sequence diagram.
@@ -212,7 +212,7 @@ impl Lab {
     }
 
     /// The step that is explained in the open pane, or else the selected one.
-    pub(crate) fn marked_step(&self) -> Option<MomentId> {
+    pub(crate) fn highlighted_step(&self) -> Option<MomentId> {
         if self.panes.focus() == Pane::Explanation {
             self.explanation.explained().moment
         } else {

@@ -2,7 +2,7 @@
 
 use super::keys::actions::{ActionResult, allow_if, require_focus, unless_in_mission};
 use super::panes::Pane;
-use super::story::keys::watch;
+use super::story::keys::advance_bug_story;
 use super::{Lab, Notice};
 use crate::model::UiText;
 use crate::session::{CommandError, FOUND_BRANCH};
@@ -18,7 +18,7 @@ impl Lab {
 
     /// Runs the commands that begin a new run, and plays the others in a branch of it.
     pub(super) fn play_in_new_run(&mut self, setup: Vec<ScriptCommand>, commands: &[ScriptCommand]) {
-        if let Some(refusal) = self.run.mode.first_forbidden(&setup) {
+        if let Some(refusal) = self.run.mode.why_any_forbidden(&setup) {
             return self.refuse(refusal);
         }
         for command in setup {
@@ -32,7 +32,7 @@ impl Lab {
 
     /// Like [`Self::play_in_new_branch`], with the catalog key of the notice that names the branch.
     fn play_and_announce(&mut self, start: MomentId, commands: &[ScriptCommand], notice_key: &'static str) {
-        if let Some(refusal) = self.run.mode.first_forbidden(commands) {
+        if let Some(refusal) = self.run.mode.why_any_forbidden(commands) {
             return self.refuse(refusal);
         }
         match self.record_branch(start, commands) {
@@ -53,7 +53,7 @@ impl Lab {
         for command in commands {
             self.run.edit().run(command.clone())?;
         }
-        self.make_story_of_violation();
+        self.show_violation_as_story();
         self.run.edit().run(ScriptCommand::Goto(start as u64))?;
         Ok(name)
     }
@@ -62,13 +62,13 @@ impl Lab {
 /// What `enter` does to play the run that a search, a verdict or the selected outcome leads to.
 pub(super) fn play_found(lab: &Lab) -> ActionResult {
     if let Some(task) = &lab.search {
-        return allow_if(task.has_found(), LabCommand::PlayFound, "notice.no-prospect");
+        return allow_if(task.has_found(), LabCommand::PlayFoundRun, "notice.no-prospect");
     }
     if lab.panes.focus() == Pane::Verdicts {
-        return watch(lab);
+        return advance_bug_story(lab);
     }
 
     require_focus(&lab.panes, Pane::Outlook)?;
-    let play = unless_in_mission(&lab.run, LabCommand::PlayProspect)?;
+    let play = unless_in_mission(&lab.run, LabCommand::PlaySelectedOutcome)?;
     allow_if(lab.outlook.has_run_to_outcome(&lab.run), play, "notice.no-prospect")
 }

@@ -49,12 +49,16 @@ fn has_timer_bar(facts: &Facts) -> bool {
 /// The hints that a picture makes pointless: it has their keys already, or it lacks what they explain.
 pub(super) fn pointless_beside(picture: &HitMap) -> impl Iterator<Item = &'static str> {
     let has_bars = picture.cards.iter().any(|(_, card)| card.rows > 1);
-    picture.has_message_keys.then_some(MESSAGE_KEYS_HINT).into_iter().chain((!has_bars).then_some(TIMER_HINT))
+    picture
+        .shows_message_key_hints
+        .then_some(MESSAGE_KEYS_HINT)
+        .into_iter()
+        .chain((!has_bars).then_some(TIMER_HINT))
 }
 
 /// Whether the next recorded step is something that the user did, and the cluster could continue without it.
 pub(crate) fn can_skip_recorded_action(run: &LabRun) -> bool {
-    let Some(next_event) = run.recorded_events().next() else { return false };
+    let Some(next_event) = run.recorded_events_ahead().next() else { return false };
     let is_user_action = replayed_action_key(next_event).is_some();
     is_user_action && run.has_scheduled_event()
 }
@@ -114,18 +118,18 @@ impl Advisor<'_> {
     }
 
     /// The hint for the current state. The first case that applies decides.
-    pub(crate) fn suggestion(&self) -> Option<UiText> {
+    pub(crate) fn next_action_hint(&self) -> Option<UiText> {
         if self.run.mode.task().is_some() || self.run.shows_trace() {
             return None;
         }
         if self.is_playing {
             return Some(self.playing_hint());
         }
-        if let Some(conclusion) = self.run.conclusion() {
+        if let Some(conclusion) = self.run.situation_conclusion() {
             return Some(conclusion);
         }
-        if let Some(story) = self.run.story() {
-            return Some(self.run.story_hint(story));
+        if let Some(story) = self.run.bug_story() {
+            return Some(self.run.bug_story_hint(story));
         }
         if self.verdicts.failing_run(self.run, self.panes).is_some()
             || (verdicts::are_shown(self.run, self.panes) && self.run.timer_bug_situation().is_some())
@@ -133,7 +137,7 @@ impl Advisor<'_> {
             return Some("hint.watch-failure".into());
         }
 
-        if let Some(hint) = self.run.script_hint() {
+        if let Some(hint) = self.run.end_of_script_hint() {
             return Some(hint);
         }
         // A caption needs the row, and the class should not read what comes next.
@@ -143,7 +147,7 @@ impl Advisor<'_> {
 
         let history = self.run.session().history();
         // An introduction already says to press `→`.
-        if self.run.introduction().is_some() {
+        if self.run.situation_introduction().is_some() {
             return None;
         }
         if history.is_empty() {
@@ -161,7 +165,7 @@ impl Advisor<'_> {
         if let Some(hint) = self.injection_hint().or_else(|| self.messages_after_crash_hint()) {
             return Some(hint);
         }
-        if let Some(acceptor) = self.run.shown_explanation().and_then(|words| words.late_reporter) {
+        if let Some(acceptor) = self.run.shown_explanation().and_then(|words| words.late_promise_sender) {
             return Some(node_hint("hint.late-promise", acceptor));
         }
         self.urgent_experiment().or_else(|| self.tour_hint()).or_else(|| self.notation_hint())
@@ -182,7 +186,7 @@ impl Advisor<'_> {
         let is_new = !self
             .run
             .cache()
-            .facts_before
+            .facts_before_key
             .as_deref()
             .is_some_and(|before| has_timer_bar(before) && opening_ballot(before).is_none());
 
@@ -231,14 +235,15 @@ impl Advisor<'_> {
     /// Says which of the user's recorded actions `→` will replay, and how to do something else.
     fn replay_hint(&self) -> Option<UiText> {
         let situation = self.run.phases.situation.as_ref();
-        let is_in_situation = situation.is_some_and(|situation| self.run.cache().moment < situation.end);
+        let is_in_situation =
+            situation.is_some_and(|situation| self.run.cache().moment < situation.script_ends_at);
         // A prepared situation does not give away what comes after its next step.
         let horizon = if is_in_situation { 1 } else { REPLAY_HORIZON };
 
         // Since `→` plays a phase, `←` is often expected to take one back.
         let offers_phase = self.run.has_stepped_back() && self.run.cache().moment > 0;
 
-        for (steps_ahead, event) in self.run.recorded_events().take(horizon).enumerate() {
+        for (steps_ahead, event) in self.run.recorded_events_ahead().take(horizon).enumerate() {
             let Some(action) = replayed_action_key(event) else { continue };
             let key = if steps_ahead > 0 && offers_phase {
                 "hint.stepped-back-later"
@@ -261,7 +266,7 @@ impl Advisor<'_> {
     /// Right after a crash, points out that the messages which the node has sent are still in flight.
     fn messages_after_crash_hint(&self) -> Option<UiText> {
         let Event::Crash(node) = self.run.session().history().last_step()?.event else { return None };
-        let count = self.run.left_in_flight(node).len();
+        let count = self.run.in_flight_from_down_node(node).len();
         if count == 0 {
             return None;
         }

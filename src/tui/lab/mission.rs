@@ -16,8 +16,8 @@ pub mod update;
 #[derive(Debug)]
 pub struct MissionStatus {
     /// The current goal, or what to do instead. Keys are between backticks.
-    pub line: String,
-    pub stage: Stage,
+    pub goal_text: String,
+    pub stage: MissionStage,
     /// Whether the run is where the mission begins, so that there is nothing to rewind.
     pub is_at_start: bool,
     /// Whether a win from here would earn no credit.
@@ -32,18 +32,18 @@ pub struct MissionStatus {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Stage {
-    Open,
+pub enum MissionStage {
+    InProgress,
     /// The learner should go back in order to reach the current goal.
-    Missed,
+    GoalMissed,
     /// The run has reached one ending, and the other one needs a new run.
-    Ended,
+    OneEndingReached,
     Solved,
 }
 
 /// A hint that `enter` accepts, or the search for one.
 #[derive(Debug)]
-pub struct Offer {
+pub struct HintOffer {
     /// Keys are between backticks.
     pub(super) text: String,
     state: OfferState,
@@ -59,13 +59,13 @@ enum OfferState {
 impl Lab {
     fn offer_state(&self) -> Option<&OfferState> {
         match &self.notice {
-            Some(Notice::Offer(offer)) => Some(&offer.state),
+            Some(Notice::HintOffer(offer)) => Some(&offer.state),
             _ => None,
         }
     }
 
     /// Whether `enter` belongs to an offer or to the search for one.
-    pub(crate) fn has_offer(&self) -> bool {
+    pub(crate) fn has_hint_offer(&self) -> bool {
         self.offer_state().is_some()
     }
 
@@ -74,7 +74,7 @@ impl Lab {
     }
 
     /// The catalog key of the words for accepting the offer, once there is one to accept.
-    pub(crate) fn offer_label(&self) -> Option<&'static str> {
+    pub(crate) fn accept_hint_label_key(&self) -> Option<&'static str> {
         match self.offer_state()? {
             OfferState::Searching(_) => None,
             OfferState::Move(_) => Some("keys.offer"),

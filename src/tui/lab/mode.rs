@@ -1,6 +1,6 @@
 //! What the lab is open for: free play, an exercise or a mission.
 
-use super::mission::{MissionStatus, Stage};
+use super::mission::{MissionStage, MissionStatus};
 use crate::model::UiText;
 use crate::sim::script::ScriptCommand;
 use crate::teaching::lesson::{Lesson, Runner};
@@ -13,7 +13,7 @@ pub enum Mode {
         title: Vec<UiText>,
     },
     /// Free play in a run that was opened from a chart, so its time is shown.
-    Timed,
+    FromTradeoffChart,
     /// Free play in the run that settles a claim of the fact-check, to which it returns.
     FactCheck,
     /// Free play in the story or the comparison that the last page of a lesson offers, to which it returns.
@@ -33,7 +33,7 @@ pub struct Task {
 impl Task {
     /// The task that a lesson has reached.
     pub(crate) fn of(runner: &Runner) -> Task {
-        let is_solved = runner.learner_run().is_some_and(|turn| turn.attempt.reached.is_some());
+        let is_solved = runner.learner_run().is_some_and(|turn| turn.attempt.solved_after_events.is_some());
         Task { lesson: runner.lesson().clone(), index: runner.position().task, is_solved }
     }
 }
@@ -41,14 +41,18 @@ impl Task {
 impl Mode {
     pub fn task(&self) -> Option<&Task> {
         match self {
-            Mode::Free { .. } | Mode::Timed | Mode::FactCheck | Mode::AfterLesson => None,
+            Mode::Free { .. } | Mode::FromTradeoffChart | Mode::FactCheck | Mode::AfterLesson => None,
             Mode::Exercise(task) | Mode::Mission(task, _) => Some(task),
         }
     }
 
     pub fn mission(&self) -> Option<&MissionStatus> {
         match self {
-            Mode::Free { .. } | Mode::Timed | Mode::FactCheck | Mode::AfterLesson | Mode::Exercise(_) => None,
+            Mode::Free { .. }
+            | Mode::FromTradeoffChart
+            | Mode::FactCheck
+            | Mode::AfterLesson
+            | Mode::Exercise(_) => None,
             Mode::Mission(_, status) => Some(status),
         }
     }
@@ -60,7 +64,11 @@ impl Mode {
     pub(crate) fn title(&self) -> &[UiText] {
         match self {
             Mode::Free { title } => title,
-            Mode::Timed | Mode::FactCheck | Mode::AfterLesson | Mode::Exercise(_) | Mode::Mission(..) => &[],
+            Mode::FromTradeoffChart
+            | Mode::FactCheck
+            | Mode::AfterLesson
+            | Mode::Exercise(_)
+            | Mode::Mission(..) => &[],
         }
     }
 
@@ -69,18 +77,18 @@ impl Mode {
     }
 
     /// Whether a page has opened the lab to show one run, so that the way back must be in view.
-    pub(crate) fn is_detour(&self) -> bool {
+    pub(crate) fn is_opened_for_one_run(&self) -> bool {
         matches!(self, Mode::FactCheck | Mode::AfterLesson)
     }
 
     /// Why the lesson forbids a command, if it does.
-    pub fn forbidden(&self, command: &ScriptCommand) -> Option<UiText> {
+    pub fn why_forbidden(&self, command: &ScriptCommand) -> Option<UiText> {
         let task = self.task()?;
-        task.lesson.allows(task.index, command).err()
+        task.lesson.check_allowed(task.index, command).err()
     }
 
     /// Rewords a text for a task whose page hides a field that the text names.
-    pub(crate) fn put_in_known_terms(&self, text: &mut UiText) {
+    pub(crate) fn reword_without_hidden_fields(&self, text: &mut UiText) {
         if let Some(task) = self.task() {
             task.lesson.leave_out_hidden_fields(task.index, text);
         }
@@ -98,17 +106,17 @@ impl Mode {
 
     /// Whether the lab is open for a mission that has goals left.
     pub(crate) fn has_open_goal(&self) -> bool {
-        self.mission().is_some_and(|mission| mission.stage != Stage::Solved)
+        self.mission().is_some_and(|mission| mission.stage != MissionStage::Solved)
     }
 
     /// Whether `R` would change the run of a mission, or its goals.
     pub(crate) fn can_rewind_mission(&self) -> bool {
         let Some(mission) = self.mission() else { return false };
-        mission.starts_afresh || (!mission.is_at_start && mission.stage != Stage::Solved)
+        mission.starts_afresh || (!mission.is_at_start && mission.stage != MissionStage::Solved)
     }
 
     /// Why the lesson forbids one of these commands, if it does.
-    pub(crate) fn first_forbidden(&self, commands: &[ScriptCommand]) -> Option<UiText> {
-        commands.iter().find_map(|command| self.forbidden(command))
+    pub(crate) fn why_any_forbidden(&self, commands: &[ScriptCommand]) -> Option<UiText> {
+        commands.iter().find_map(|command| self.why_forbidden(command))
     }
 }

@@ -1,7 +1,7 @@
 //! Opens and closes the panes. They share the screen, so opening one may close another.
 
-use super::outcome::Closed;
-use super::panes::given_run::GIVEN;
+use super::outcome::ClosedByEsc;
+use super::panes::given_run::GIVEN_RUN_NAME;
 use super::panes::pages::{self, Page};
 use super::panes::{Pane, Target};
 use super::{Lab, Notice};
@@ -16,7 +16,7 @@ impl Lab {
     }
 
     pub(super) fn toggle_printed_view(&mut self, name: &'static str) {
-        let is_open = self.panes.side() == Some(Pane::Printed) && self.panes.printed() == name;
+        let is_open = self.panes.side_pane() == Some(Pane::Printed) && self.panes.printed_view() == name;
         self.panes.set_printed(name);
         self.focus(if is_open { Pane::InFlight } else { Pane::Printed });
     }
@@ -28,21 +28,21 @@ impl Lab {
     }
 
     /// Answers `esc`. It closes a printed text, or else the innermost open thing or a command's error.
-    pub(crate) fn escape(&mut self) -> Closed {
+    pub(crate) fn escape(&mut self) -> ClosedByEsc {
         let had_error = self.shows_command_error();
         let closed_notice = self.notice.take();
-        if matches!(closed_notice, Some(Notice::Text(_))) {
-            return Closed::Other;
+        if matches!(closed_notice, Some(Notice::PrintedView(_))) {
+            return ClosedByEsc::Other;
         }
 
         let had_timeline = self.panes.has_timeline();
         let closed_something = self.close_innermost();
         if !closed_something && !had_error {
-            Closed::Lab
+            ClosedByEsc::Lab
         } else if had_timeline && !self.panes.has_timeline() {
-            Closed::Timeline
+            ClosedByEsc::Timeline
         } else {
-            Closed::Other
+            ClosedByEsc::Other
         }
     }
 
@@ -51,13 +51,13 @@ impl Lab {
     fn close_innermost(&mut self) -> bool {
         if self.search.is_some() {
             self.search = None;
-        } else if self.clock.playing {
+        } else if self.playback.playing {
             self.pause();
         } else if self.is_sequence_focused() {
             self.close_sequence();
         } else if self.shows_comparison() && self.panes.focus() == Pane::InFlight {
             self.compare(None);
-            return !self.run.mode.is_detour();
+            return !self.run.mode.is_opened_for_one_run();
         } else if self.has_open_pane() {
             self.close_pane();
         } else if self.panes.has_inspector() {
@@ -72,7 +72,7 @@ impl Lab {
 
     /// Takes one step out of the open pane: back to the earlier explanation, out of the zoom, or to the pending events.
     fn close_pane(&mut self) {
-        let earlier = self.explanation.take_earlier();
+        let earlier = self.explanation.pop_previous();
         if self.panes.focus() == Pane::Explanation
             && let Some(earlier) = earlier
         {
@@ -88,26 +88,26 @@ impl Lab {
     /// Whether `esc` closes something before it leaves the lab.
     pub fn is_anything_open(&self) -> bool {
         self.has_open_pane()
-            || self.clock.playing
+            || self.playback.playing
             || self.panes.has_sequence()
             || self.panes.has_inspector()
             || self.panes.has_timeline()
     }
 
     /// Whether the timeline is what `esc` would close.
-    pub(crate) fn is_timeline_closed_next(&self) -> bool {
+    pub(crate) fn esc_closes_timeline(&self) -> bool {
         let has_other_use = self.has_open_pane()
-            || self.clock.playing
+            || self.playback.playing
             || self.panes.has_sequence()
             || self.panes.has_inspector()
-            || self.panes.is_covered();
+            || self.panes.is_covered_by_overlay();
         self.panes.has_timeline() && !has_other_use
     }
 
     /// Whether a search, a side pane or a comparison is open, or the focus has left the list of pending events.
     pub fn has_open_pane(&self) -> bool {
         self.search.is_some()
-            || self.panes.side().is_some()
+            || self.panes.side_pane().is_some()
             || self.panes.focus() != Pane::InFlight
             || self.shows_comparison()
     }
@@ -121,14 +121,14 @@ impl Lab {
 
         // A node that was selected many steps ago is of less interest than the message that is due now.
         self.selection.node_selected_at =
-            self.selection.is_node_of_interest(&self.run).then_some(self.run.cache().moment);
+            self.selection.was_node_just_acted_on(&self.run).then_some(self.run.cache().moment);
         self.panes.reset_scroll(Pane::Inspector);
 
         // If a timer is next, the mark moves to the message that is inspected.
-        let inspected = self.selection.inspected(&self.run);
+        let inspected = self.selection.inspected_target(&self.run);
         if self.panes.has_inspector()
             && matches!(inspected, Target::Message(_))
-            && self.selection.current_event(&self.run) != Some(inspected)
+            && self.selection.selected_or_next_event(&self.run) != Some(inspected)
         {
             self.selection.event = Some(inspected);
         }
@@ -136,7 +136,7 @@ impl Lab {
 
     /// Switches between the sequence diagram and the map. If a pane covers the diagram, that closes instead.
     pub fn toggle_sequence(&mut self) {
-        let is_covered = self.panes.side().is_some() || self.panes.focus() == Pane::Explanation;
+        let is_covered = self.panes.side_pane().is_some() || self.panes.focus() == Pane::Explanation;
         self.panes.show_sequence(!self.panes.has_sequence() || is_covered);
         self.sequence.clear_selection();
         self.focus(Pane::InFlight);
@@ -145,7 +145,7 @@ impl Lab {
 
     /// Whether the diagram is open, and no pane has taken the focus from it.
     fn is_sequence_focused(&self) -> bool {
-        self.panes.has_sequence() && self.panes.focus() == Pane::InFlight && self.panes.side().is_none()
+        self.panes.has_sequence() && self.panes.focus() == Pane::InFlight && self.panes.side_pane().is_none()
     }
 
     /// Clears the selected row, or closes the diagram if there is none.
@@ -163,8 +163,8 @@ impl Lab {
         }
     }
 
-    pub(crate) fn show_run_to_given(&mut self) {
-        self.panes.set_printed(GIVEN);
+    pub(crate) fn show_script_to_given_state(&mut self) {
+        self.panes.set_printed(GIVEN_RUN_NAME);
         self.panes.reset_scroll(Pane::Printed);
         self.focus(Pane::Printed);
     }
@@ -173,7 +173,7 @@ impl Lab {
     pub(crate) fn toggle_history_pages(&mut self) {
         let has_had_leader = self.run.facts().clients.availability.leaderships().next().is_some();
         if self.panes.has_timeline() {
-            if self.panes.side() == Some(Pane::Printed) {
+            if self.panes.side_pane() == Some(Pane::Printed) {
                 self.focus(Pane::InFlight);
             }
         } else if let Some(name) = pages::history_pages(&self.run).next().filter(|_| has_had_leader) {
@@ -184,7 +184,7 @@ impl Lab {
 
     /// The other pages of the open view, unless a search or the output of `show` covers it.
     pub(super) fn other_pages(&self) -> Vec<Page> {
-        let is_covered = self.search.is_some() || matches!(self.notice, Some(Notice::Text(_)));
-        if is_covered { Vec::new() } else { pages::others(&self.run, &self.panes) }
+        let is_covered = self.search.is_some() || matches!(self.notice, Some(Notice::PrintedView(_)));
+        if is_covered { Vec::new() } else { pages::other_pages(&self.run, &self.panes) }
     }
 }

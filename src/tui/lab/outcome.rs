@@ -12,18 +12,18 @@ pub(crate) enum LabOutcome {
     RanCommand,
     OpenOverlay(Box<Overlay>),
     /// Open this overlay, and then perform the command.
-    PerformIn(Box<Overlay>, LabCommand),
+    PerformInOverlay(Box<Overlay>, LabCommand),
     CloseOverlay,
-    ChooseInMatrix(LinkChoice),
+    ChooseInLinkMatrix(LinkChoice),
     ChooseInForm(FormChoice),
     /// Send this sequence to the terminal, which copies its text.
-    Copy(String),
+    CopyToClipboard(String),
     /// Store whether the timeline and the map are shown.
-    RememberViews,
+    SaveViewSettings,
     /// Return to the screen below the lab.
     Leave,
     /// Return to the page of the exercise, and perform this command there.
-    PerformOnPage(UiCommand),
+    PerformOnLessonPage(UiCommand),
     /// Show a hint for the mission's goal, which counts in the learner's progress.
     ShowGoalHint,
     /// Replace the lab with one at the start of its mission.
@@ -31,7 +31,7 @@ pub(crate) enum LabOutcome {
     /// Replace the lab with one at the step from which its mission was last rewound.
     UndoRewind,
     /// Replace the lab with one of this protocol, in which the user chooses a rule to break.
-    BreakRuleOf(&'static str),
+    OpenBugMenuOf(&'static str),
 }
 
 impl LabOutcome {
@@ -42,7 +42,7 @@ impl LabOutcome {
 
 /// What `esc` closes.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Closed {
+pub(crate) enum ClosedByEsc {
     /// The timeline, which the settings remember.
     Timeline,
     /// Any other part of the lab, or a notice.

@@ -45,7 +45,7 @@ pub enum Pane {
     Verdicts,
     Clients,
     Guarantees,
-    /// One of the views that `show` prints. [`Panes::printed`] says which.
+    /// One of the views that `show` prints. [`Panes::printed_view`] says which.
     Printed,
 }
 
@@ -79,7 +79,7 @@ impl Pane {
     }
 
     /// The catalog key of its title.
-    pub fn title(self) -> String {
+    pub fn title_key(self) -> String {
         format!("pane.{}", self.name())
     }
 }
@@ -90,19 +90,27 @@ pub enum Target {
     Node(NodeId),
     Message(MessageId),
     /// A timer of a node, by its index.
-    Timer(NodeId, usize),
+    Timer {
+        node: NodeId,
+        index: usize,
+    },
     /// An entry of a node's log, by its index.
-    Entry(NodeId, u64),
+    LogEntry {
+        node: NodeId,
+        index: u64,
+    },
     Moment(MomentId),
     /// A branch of the history, by its index.
     Branch(usize),
     /// A link to another event, by its index.
-    Related(usize),
-    Code(CodeRow),
+    RelatedEvent {
+        index: usize,
+    },
+    CodeRow(CodeRow),
     /// A row of the outlook, by its index.
-    Prospect(usize),
+    OutlookRow(usize),
     /// A column heading of the node table, by its index.
-    Heading(usize),
+    ColumnHeading(usize),
 }
 
 /// A row of the algorithm pane.
@@ -111,7 +119,7 @@ pub enum CodeRow {
     Handler(usize),
     Line(LineId),
     /// Shows or hides the lines that this cluster does not usually run.
-    Extensions,
+    ExtensionsToggle,
 }
 
 impl CodeRow {
@@ -119,7 +127,7 @@ impl CodeRow {
     pub fn handler(self) -> Option<usize> {
         match self {
             CodeRow::Handler(index) | CodeRow::Line((index, _)) => Some(index),
-            CodeRow::Extensions => None,
+            CodeRow::ExtensionsToggle => None,
         }
     }
 }
@@ -130,13 +138,13 @@ pub struct Panes {
     /// The pane that receives the arrow keys and `enter`.
     focus: Pane,
     /// The pane that is open over the right column.
-    side: Option<Pane>,
+    side_pane: Option<Pane>,
     /// Whether the side pane also covers the map.
     zoomed: bool,
     /// Scroll offsets in rows. For the logs, in entries before the newest.
     scrolled: [usize; Pane::Printed as usize + 1],
     /// The name of the view in `Pane::Printed`.
-    printed: &'static str,
+    printed_view: &'static str,
     /// Whether the sequence diagram replaces the picture.
     sequence: bool,
     /// Whether the user has opened the inspector.
@@ -146,9 +154,9 @@ pub struct Panes {
     /// Whether the timeline is open.
     timeline: bool,
     /// The index of the selected column heading in the node table.
-    heading: usize,
+    selected_heading: usize,
     /// Whether a menu, a prompt or the help is open over the lab, and takes its keys.
-    is_covered: bool,
+    is_covered_by_overlay: bool,
     /// Whether that is the prompt for a command, which may need the numbers of messages.
     is_typing_command: bool,
 }
@@ -162,15 +170,15 @@ impl Panes {
     pub(super) fn set_focus(&mut self, pane: Pane) {
         self.focus = pane;
         match pane {
-            Pane::InFlight | Pane::Explanation => self.side = None,
+            Pane::InFlight | Pane::Explanation => self.side_pane = None,
             Pane::Timeline => self.timeline = true,
             Pane::Nodes | Pane::Inspector => {}
-            side_pane => self.side = Some(side_pane),
+            side_pane => self.side_pane = Some(side_pane),
         }
     }
 
-    pub fn side(&self) -> Option<Pane> {
-        self.side
+    pub fn side_pane(&self) -> Option<Pane> {
+        self.side_pane
     }
 
     pub fn is_zoomed(&self) -> bool {
@@ -181,12 +189,12 @@ impl Panes {
         self.zoomed = !self.zoomed;
     }
 
-    pub fn printed(&self) -> &'static str {
-        self.printed
+    pub fn printed_view(&self) -> &'static str {
+        self.printed_view
     }
 
     pub(super) fn set_printed(&mut self, name: &'static str) {
-        self.printed = name;
+        self.printed_view = name;
     }
 
     pub fn has_sequence(&self) -> bool {
@@ -221,16 +229,16 @@ impl Panes {
         self.timeline = is_shown;
     }
 
-    pub fn heading(&self) -> usize {
-        self.heading
+    pub fn selected_heading(&self) -> usize {
+        self.selected_heading
     }
 
     pub(super) fn select_heading(&mut self, index: usize) {
-        self.heading = index;
+        self.selected_heading = index;
     }
 
-    pub fn is_covered(&self) -> bool {
-        self.is_covered
+    pub fn is_covered_by_overlay(&self) -> bool {
+        self.is_covered_by_overlay
     }
 
     pub fn is_typing_command(&self) -> bool {
@@ -238,7 +246,7 @@ impl Panes {
     }
 
     pub(crate) fn set_covered(&mut self, is_covered: bool, is_typing_command: bool) {
-        self.is_covered = is_covered;
+        self.is_covered_by_overlay = is_covered;
         self.is_typing_command = is_typing_command;
     }
 
@@ -257,16 +265,16 @@ impl Panes {
     }
 
     /// The catalog key of the side pane's title.
-    pub fn title(&self) -> Option<String> {
-        match self.side? {
-            Pane::Printed => Some(format!("pane.{}", self.printed)),
-            pane => Some(pane.title()),
+    pub fn side_pane_title_key(&self) -> Option<String> {
+        match self.side_pane? {
+            Pane::Printed => Some(format!("pane.{}", self.printed_view)),
+            pane => Some(pane.title_key()),
         }
     }
 
     /// The panes that the tab key visits.
     pub fn open_panes(&self) -> Vec<Pane> {
-        let mut panes = match self.side {
+        let mut panes = match self.side_pane {
             Some(side) => vec![side],
             None if self.inspector && !self.sequence => {
                 vec![Pane::InFlight, Pane::Inspector, Pane::Explanation]
@@ -283,7 +291,7 @@ impl Panes {
     /// Whether the user has opened the inspector, and no other pane has taken its place.
     pub(crate) fn is_inspecting(&self) -> bool {
         self.has_inspector()
-            && self.side().is_none()
+            && self.side_pane().is_none()
             && self.focus() != Pane::Explanation
             && !self.has_sequence()
     }

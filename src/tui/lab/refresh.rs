@@ -3,7 +3,7 @@
 use super::Lab;
 use super::panes::Pane;
 use super::picture::map;
-use super::run::narration::Arrival;
+use super::run::narration::ReachedBy;
 use crate::i18n::Language;
 use crate::model::{Event, NodeId};
 use crate::sim::history::timeline::Timeline;
@@ -11,31 +11,31 @@ use crate::sim::history::timeline::Timeline;
 impl Lab {
     /// Updates everything that depends on the current step. The selection stays if possible.
     pub fn refresh(&mut self) {
-        self.refresh_after(Arrival::Command(self.run.cache().moment));
+        self.refresh_after(ReachedBy::Command(self.run.cache().moment));
     }
 
-    pub(super) fn refresh_after(&mut self, arrival: Arrival) {
+    pub(super) fn refresh_after(&mut self, arrival: ReachedBy) {
         if self.run.is_in_other_run() {
             self.reset_for_new_run();
         }
-        self.check_transition();
+        self.end_transition_if_stale();
 
         let progress = self.run.catch_up(arrival, self.panes.scroll(Pane::Nodes));
-        if let Some(branch) = progress.left_branch.filter(|_| self.notice.is_none()) {
+        if let Some(branch) = progress.abandoned_branch.filter(|_| self.notice.is_none()) {
             self.notice = Some(self.future_kept_notice(branch));
         }
-        if progress.has_moved {
+        if progress.has_step_changed {
             self.algorithm.follow_step(&self.run);
         }
 
         self.follow_trails();
         self.explanation.reset(&self.run);
         // Finding the links takes replays, which would slow down playback and long commands.
-        if self.panes.focus() == Pane::Explanation && !self.clock.playing && !self.is_running() {
-            self.explanation.add_links(self.run.session().history());
+        if self.panes.focus() == Pane::Explanation && !self.playback.playing && !self.is_command_running() {
+            self.explanation.add_related_events(self.run.session().history());
         }
         self.panes.reset_scroll(Pane::Explanation);
-        self.selection.previews_node = false;
+        self.selection.previews_node_crash = false;
 
         self.update_selection();
         self.update_hint();
@@ -47,9 +47,9 @@ impl Lab {
         // Keys apply to the leader until another node is selected. A node that was just killed keeps them, so that a
         // second `k` drops its messages and does not kill another node.
         self.selection.is_node_restarted &= self.selection.is_node_up(&self.run);
-        let keeps_node = self.selection.is_node_pinned
+        let keeps_node = self.selection.is_node_chosen_by_user
             || self.selection.is_node_restarted
-            || !self.run.left_in_flight(self.selection.node).is_empty();
+            || !self.run.in_flight_from_down_node(self.selection.node).is_empty();
         if !keeps_node && let Some(leader) = self.run.facts().newest_leader() {
             self.selection.node = leader.id;
         }
@@ -69,10 +69,10 @@ impl Lab {
         self.sequence = Default::default();
         self.algorithm = Default::default();
 
-        self.clock.reset();
+        self.playback.reset();
         self.panes.select_heading(0);
         self.panes.reset_scroll(Pane::Nodes);
-        self.selection.is_node_pinned = false;
+        self.selection.is_node_chosen_by_user = false;
         self.selection.is_node_restarted = false;
         self.selection.node = NodeId::default();
         self.focus(Pane::InFlight);
@@ -87,11 +87,11 @@ impl Lab {
     }
 
     pub(super) fn measure_lanes(&mut self) {
-        self.least_lane_rows = map::least_lane_rows(&self.run, &self.panes);
+        self.least_lane_rows = map::min_lane_rows(&self.run, &self.panes);
     }
 
     pub(super) fn update_hint(&mut self) {
-        self.hint = self.advisor().suggestion();
+        self.hint = self.advisor().next_action_hint();
     }
 
     /// Explains the phase that has led to the current step, as `→` would have. Its last step alone may be a side issue.
@@ -104,20 +104,20 @@ impl Lab {
         let mut phase =
             (before_phase + 1..=timeline.current_step_number()).filter_map(|number| timeline.moment(number));
         // On a lossy network, `→` stops even for a lost heartbeat.
-        let has_loss = self.run.loss() > 0 && phase.any(|step| matches!(step.event, Event::Drop(_)));
+        let has_loss = self.run.loss_percent() > 0 && phase.any(|step| matches!(step.event, Event::Drop(_)));
         let has_news = self.run.explained_step().is_some_and(|news| news.number > before_phase);
 
         // A trace opens at the one step that its verdict is about.
         if (has_loss || (has_news && steps > 1)) && self.run.session().setup().recording.is_none() {
             let from = timeline.moment_id(before_phase).unwrap_or_default();
-            self.refresh_after(Arrival::Phase { from, steps: steps as usize });
+            self.refresh_after(ReachedBy::Phase { from, steps: steps as usize });
         }
     }
 
     /// Updates the sequence diagram if it is open. `language` is `None` if it has not changed.
     pub(super) fn update_sequence(&mut self, language: Option<Language>) {
         if self.panes.has_sequence() {
-            self.sequence.update(self.marked_step(), language, &self.run);
+            self.sequence.update(self.highlighted_step(), language, &self.run);
         }
     }
 }

@@ -5,7 +5,7 @@
 
 use super::mode::Mode;
 use super::phases::Phases;
-use super::story::Stories;
+use super::story::BugStories;
 use crate::diagram::trail::Trail;
 use crate::experiments::tradeoffs::seconds;
 use crate::explain::why::question::Question;
@@ -16,7 +16,7 @@ use crate::sim::{Simulation, Step};
 use crate::storage::journal::Journal;
 use cache::Cache;
 use compared::ComparedRun;
-use narration::Narration;
+use narration::KeyNarration;
 use std::sync::Arc;
 use undo::UndoStack;
 
@@ -54,11 +54,11 @@ pub struct LabRun {
     pub journal: Journal,
     pub mode: Mode,
     pub phases: Phases,
-    pub(super) stories: Stories,
+    pub(super) stories: BugStories,
     /// A question about the run as it was opened, and the size of its history then. `w` offers it until the run changes.
-    pub(crate) opening_question: Option<(Question, usize)>,
+    pub(crate) question_about_opened_run: Option<(Question, usize)>,
     /// Whether it was opened without a run that the user has brought, such as a file.
-    pub(crate) is_stock: bool,
+    pub(crate) is_default_run: bool,
     /// The name of the last run that was opened from a script or a trace.
     pub(super) opened_run: Option<String>,
     /// Whether another screen has opened it without a journal, so that the user's last run can still be resumed.
@@ -70,14 +70,14 @@ impl LabRun {
         let facts = Arc::new(session.facts());
         let mut run = LabRun {
             cache: Cache::new(&session, &facts),
-            trail: Trail::of_lab(session.history(), 0).watched_after(0),
+            trail: Trail::for_lab(session.history(), 0).drawing_all_arrivals_after(0),
             compared_run: None,
             undo_stack: UndoStack::new(session.history()),
             mode: Mode::Free { title: Vec::new() },
             phases: Phases::default(),
-            stories: Stories::default(),
-            opening_question: None,
-            is_stock: false,
+            stories: BugStories::default(),
+            question_about_opened_run: None,
+            is_default_run: false,
             opened_run: None,
             is_unrecorded: false,
             journal,
@@ -85,7 +85,7 @@ impl LabRun {
             facts,
         };
 
-        run.follow_history(Narration::of_latest_news(run.session.history(), 0), None, 0);
+        run.follow_history(KeyNarration::of_latest_news(run.session.history(), 0), None, 0);
         run.update_trail();
         run
     }
@@ -108,12 +108,12 @@ impl LabRun {
     }
 
     /// Identifies the current step across runs: its moment, and the number of runs that the session has started.
-    pub fn origin(&self) -> (MomentId, usize) {
+    pub fn step_id(&self) -> (MomentId, usize) {
         (self.session.history().cursor(), self.session.run_generation())
     }
 
     /// The name of the current branch.
-    pub fn branch(&self) -> String {
+    pub fn branch_name(&self) -> String {
         self.session.history().branch().name.clone()
     }
 
@@ -125,22 +125,22 @@ impl LabRun {
     }
 
     /// Whether the protocol has bugs to inject.
-    pub(crate) fn has_bugs(&self) -> bool {
+    pub(crate) fn has_injectable_bugs(&self) -> bool {
         self.facts.profile.bugs().next().is_some()
     }
 
     /// A value for a client's request: the first one that was not used before on this path.
-    pub fn next_value(&self) -> String {
-        self.unused_story_value().unwrap_or_else(|| self.cache.unused_value.clone())
+    pub fn next_unused_value(&self) -> String {
+        self.unused_story_value().unwrap_or_else(|| self.cache.next_unused_command.clone())
     }
 
     /// The simulated time, if it is shown.
     pub(super) fn shown_time(&self) -> Option<String> {
-        matches!(self.mode, Mode::Timed).then(|| format!("{} s", seconds(self.session.now())))
+        matches!(self.mode, Mode::FromTradeoffChart).then(|| format!("{} s", seconds(self.session.now())))
     }
 
     /// Whether it has any steps, a given initial state, or other runs.
-    pub(crate) fn has_run(&self) -> bool {
+    pub(crate) fn is_nonempty(&self) -> bool {
         let session = &self.session;
         !session.history().is_empty()
             || !session.setup().given_state.is_empty()
@@ -149,7 +149,7 @@ impl LabRun {
 
     /// Whether it takes the place of the last lab when it is left.
     pub(crate) fn is_worth_resuming(&self) -> bool {
-        self.has_run() && (!self.is_stock || self.journal.has_changes())
+        self.is_nonempty() && (!self.is_default_run || self.journal.has_changes())
     }
 
     /// Whether the user has taken steps that end with this lab, unless they are saved. A task keeps its own progress.
@@ -163,16 +163,22 @@ impl LabRun {
     }
 
     /// The introduction to a prepared situation, at its start.
-    pub fn introduction(&self) -> Option<UiText> {
-        let situation =
-            self.phases.situation.as_ref().filter(|situation| situation.start == self.cache.moment)?;
+    pub fn situation_introduction(&self) -> Option<UiText> {
+        let situation = self
+            .phases
+            .situation
+            .as_ref()
+            .filter(|situation| situation.learner_joins_at == self.cache.moment)?;
         Some(UiText::plain(format!("situation.{}-start", situation.name)))
     }
 
     /// The conclusion of a prepared situation, at its end.
-    pub(crate) fn conclusion(&self) -> Option<UiText> {
-        let situation =
-            self.phases.situation.as_ref().filter(|situation| situation.end == self.cache.moment)?;
+    pub(crate) fn situation_conclusion(&self) -> Option<UiText> {
+        let situation = self
+            .phases
+            .situation
+            .as_ref()
+            .filter(|situation| situation.script_ends_at == self.cache.moment)?;
         Some(UiText::plain(format!("situation.{}-end", situation.name)))
     }
 }

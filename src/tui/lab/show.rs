@@ -18,7 +18,7 @@ pub(super) struct PendingView {
     /// The command as it was typed.
     line: String,
     language: Language,
-    /// The step that the view is about, as [`LabRun::origin`](super::run::LabRun::origin) gives it.
+    /// The step that the view is about, as [`LabRun::step_id`](super::run::LabRun::step_id) gives it.
     origin: (MomentId, usize),
     search: Background<Option<Result<ViewPrinter, Diagnostic>>>,
 }
@@ -42,7 +42,7 @@ impl Lab {
             Err(search) => {
                 self.pause();
                 self.notice = Some(about_line("show.searching", line));
-                let (language, origin) = (catalog.language, self.run.origin());
+                let (language, origin) = (catalog.language, self.run.step_id());
                 self.pending_view = Some(PendingView { line: line.into(), language, origin, search });
             }
         }
@@ -51,7 +51,7 @@ impl Lab {
     /// Prints the pending view if its search has ended. It is dropped if the lab has moved to another step.
     pub(super) fn poll_view(&mut self) -> WorkStatus {
         let Some(view) = self.pending_view.take() else { return WorkStatus::Idle };
-        if view.origin != self.run.origin() {
+        if view.origin != self.run.step_id() {
             return WorkStatus::Finished;
         }
 
@@ -71,7 +71,8 @@ impl Lab {
     }
 
     fn print(&mut self, text: Result<String, Diagnostic>) {
-        self.notice = Some(text.map_or_else(|error| Notice::Stopped(error.into()), Notice::Text));
+        self.notice =
+            Some(text.map_or_else(|error| Notice::CommandFailed(error.into()), Notice::PrintedView));
     }
 }
 

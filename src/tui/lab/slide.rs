@@ -8,14 +8,14 @@ use crate::sim::script::ScriptCommand;
 use crate::storage::journal::Journal;
 use crate::tui::lab::context::Context;
 use crate::tui::lab::layout::LaneRows;
-use crate::tui::lab::run::narration::{Arrival, is_deliberate_drop};
+use crate::tui::lab::run::narration::{ReachedBy, is_deliberate_drop};
 use crate::tui::lab::{Lab, status, view};
-use crate::tui::widgets::frame::SIDES;
+use crate::tui::widgets::frame::SIDE_MARGINS;
 use crate::tui::widgets::paint::{Painter, Wording};
 use ratatui::layout::{Constraint, Layout, Rect};
 
 /// The text of a larger picture would be under 16 pixels high on a slide of 1280 by 720 pixels.
-pub const AREA: Rect = Rect { x: 0, y: 0, width: 88, height: 28 };
+pub const MAX_PICTURE_AREA: Rect = Rect { x: 0, y: 0, width: 88, height: 28 };
 
 pub fn open(session: Session) -> Lab {
     let mut lab = Lab::new(session, Journal::default());
@@ -25,7 +25,7 @@ pub fn open(session: Session) -> Lab {
 
 /// Catches up with the session, which has taken this many steps in the same run. Only their rows are bright.
 pub fn refresh(lab: &mut Lab, steps: usize) {
-    lab.refresh_after(Arrival::Phase { from: lab.run.cache().moment, steps });
+    lab.refresh_after(ReachedBy::Phase { from: lab.run.cache().moment, steps });
 }
 
 /// Replays the next phase within this many recorded steps, as `→` does. Returns the number of its steps, without the
@@ -58,15 +58,19 @@ fn stop_at_drops(plan: &mut PhasePlan) {
 /// Draws the tracker, any injected bugs, the cards with their lanes, and the logs or ballots.
 pub fn draw(painter: &mut Painter<'_>, lab: &Lab) {
     let cx = Context { theme: painter.theme, catalog: painter.catalog, lab };
-    let rows = LaneRows::USUAL.within(AREA, lab.run.facts().nodes.len());
+    let rows = LaneRows::USUAL.within(MAX_PICTURE_AREA, lab.run.facts().nodes.len());
     // The spare row takes a lost write.
     let table_rows = table::rows(rows.cards > 1, cx.for_pane()).wanted + 1;
 
     let heights = [Constraint::Length(1), Constraint::Fill(1), Constraint::Length(table_rows)];
-    let [top, lanes, logs] = Layout::vertical(heights).spacing(1).areas(AREA);
-    tracker::draw(painter, top.inner(SIDES), cx.for_pane());
+    let [top, lanes, logs] = Layout::vertical(heights).spacing(1).areas(MAX_PICTURE_AREA);
+    tracker::draw(painter, top.inner(SIDE_MARGINS), cx.for_pane());
     let below_tracker = Rect { y: top.bottom(), ..top };
-    painter.paragraph(below_tracker.inner(SIDES), &status::injected_bugs(cx, Wording::Full), cx.theme.warn);
+    painter.paragraph(
+        below_tracker.inner(SIDE_MARGINS),
+        &status::injected_bugs(cx, Wording::Full),
+        cx.theme.warn,
+    );
     map::draw(painter, lanes, rows, cx.lab.map_state(), cx.for_pane());
     view::draw_table(painter, logs, cx);
 }

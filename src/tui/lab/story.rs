@@ -12,7 +12,7 @@ use crate::model::InjectedBug;
 use crate::sim::history::MomentId;
 use crate::sim::script::ScriptCommand;
 use std::sync::Arc;
-use trial::Trial;
+use trial::BugTrial;
 
 pub mod featured;
 pub(super) mod keys;
@@ -22,14 +22,14 @@ pub(super) mod view;
 
 /// The stories that the lab has opened.
 #[derive(Debug, Default)]
-pub(super) struct Stories {
+pub(super) struct BugStories {
     /// At most one for each run.
     pub(super) opened: Vec<BugStory>,
     /// The index of the current run's.
     pub(super) current: Option<usize>,
-    pub(super) trials: Vec<Trial>,
+    pub(super) trials: Vec<BugTrial>,
     /// The bug from whose story or trial `u` has last led back to the list.
-    pub left_bug: Option<&'static InjectedBug>,
+    pub last_left_bug: Option<&'static InjectedBug>,
 }
 
 #[derive(Debug)]
@@ -44,41 +44,41 @@ pub struct BugStory {
     /// The number of rows of its trail.
     pub(super) height: usize,
     /// The step in which the bug acts, or the rule prevents the harm.
-    pub marked_step: Option<u64>,
+    pub decisive_step: Option<u64>,
     /// What happens in that step, and why.
     marked_sentences: Vec<Sentence>,
-    pub version: Version,
-    pub subject: Subject,
+    pub version: StoryVersion,
+    pub subject: StorySubject,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Version {
-    Failing,
+pub enum StoryVersion {
+    WithBugs,
     /// The same moves without the bugs, except for this many that are then impossible.
-    Correct {
-        skipped: u64,
+    WithoutBugs {
+        impossible_moves: u64,
     },
 }
 
 /// What both versions of a story are about.
 #[derive(Clone, Debug, Default)]
-pub struct Subject {
+pub struct StorySubject {
     pub bugs: Vec<&'static InjectedBug>,
     /// The guarantee that the failing run violates. A run that only stalls has none.
-    pub guarantee: Option<&'static str>,
+    pub violated_guarantee: Option<&'static str>,
     /// The moment of the failing run whose move the correct rule answers differently. Only a stored story names it.
     prevention: Option<MomentId>,
-    pub(crate) finding: Option<Arc<FailingRun>>,
+    pub(crate) failing_run: Option<Arc<FailingRun>>,
 }
 
 impl BugStory {
     pub(super) fn is_failing(&self) -> bool {
-        self.version == Version::Failing
+        self.version == StoryVersion::WithBugs
     }
 
     /// Whether playback pauses after this step.
     pub(super) fn stops_at(&self, step: u64) -> bool {
-        step == self.last_step || (self.is_failing() && Some(step) == self.marked_step)
+        step == self.last_step || (self.is_failing() && Some(step) == self.decisive_step)
     }
 
     pub(super) fn has_correct_version(&self) -> bool {
@@ -93,6 +93,6 @@ impl Lab {
         let has_other_view = panes.has_map() || panes.has_sequence() || panes.has_timeline();
         let needs_messages =
             self.selection.event.is_some() || panes.has_inspector() || panes.is_typing_command();
-        self.run.story().filter(|_| !has_other_view && !needs_messages && !self.has_open_pane())
+        self.run.bug_story().filter(|_| !has_other_view && !needs_messages && !self.has_open_pane())
     }
 }

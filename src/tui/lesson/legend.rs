@@ -5,7 +5,7 @@ use crate::diagram::Diagram;
 use crate::diagram::contents::ShownMessage;
 use crate::diagram::sequence::NodeEvent;
 use crate::diagram::sequence::lanes::Symbol;
-use crate::diagram::trail::MessageEnd;
+use crate::diagram::trail::MessageOutcome;
 use crate::i18n::MessageCatalog;
 use crate::teaching::lesson::runner::LessonPosition;
 use crate::tui::theme::Theme;
@@ -16,8 +16,8 @@ use crate::util::text_layout::{cut, width};
 const MARKS: [(Symbol, &str); 5] = [
     (Symbol::Dropped, "story.mark-lost"),
     (Symbol::Refused, "story.mark-rejected"),
-    (Symbol::SentEarlier, "story.mark-earlier"),
-    (Symbol::Client, "story.mark-request"),
+    (Symbol::TailSentEarlier, "story.mark-earlier"),
+    (Symbol::ClientRequest, "story.mark-request"),
     (Symbol::ToSelf, "story.mark-to-itself"),
 ];
 /// What separates two entries of the legend.
@@ -39,7 +39,7 @@ impl LessonScreen {
     }
 
     /// Leaves the marks that the screen had no room for to a later page. Returns whether there were any.
-    pub(crate) fn postpone_marks_except(&mut self, drawn: &[Symbol]) -> bool {
+    pub(crate) fn postpone_undrawn_symbols(&mut self, drawn: &[Symbol]) -> bool {
         if self.playback.is_some() {
             return false;
         }
@@ -73,7 +73,7 @@ impl LessonScreen {
         catalog: &MessageCatalog,
     ) -> Vec<(Symbol, String)> {
         let mut entries = Vec::new();
-        if self.playback.is_some() || self.why.is_some() {
+        if self.playback.is_some() || self.why_explanation.is_some() {
             return entries;
         }
 
@@ -91,28 +91,33 @@ impl LessonScreen {
 
     fn drawn_marks(&self) -> Vec<Symbol> {
         let mut marks = Vec::new();
-        if !self.runner.has_cluster() || !self.diagram.distributions.is_empty() {
+        if !self.runner.draws_nodes() || !self.diagram.distributions.is_empty() {
             return marks;
         }
 
-        let twin = self.twin_diagram.as_ref().map(|diagram| (diagram, &self.twin_overview));
-        for (diagram, overview) in [(&self.diagram, &self.overview)].into_iter().chain(twin) {
+        let twin = self.twin_diagram.as_ref().map(|diagram| (diagram, &self.twin_board_state));
+        for (diagram, overview) in [(&self.diagram, &self.board_state)].into_iter().chain(twin) {
             for arrow in overview.trail.iter().flat_map(|row| &row.arrows) {
-                if arrow.end == MessageEnd::Lost {
+                if arrow.outcome == MessageOutcome::Lost {
                     marks.push(Symbol::Dropped);
                 }
-                if arrow.end == MessageEnd::Refused || arrow.message.class.is_rejection {
+                if arrow.outcome == MessageOutcome::Refused || arrow.message.class.is_rejection {
                     marks.push(Symbol::Refused);
                 }
                 if arrow.is_sent_earlier {
-                    marks.push(Symbol::SentEarlier);
+                    marks.push(Symbol::TailSentEarlier);
                 }
                 if arrow.message.from == arrow.message.to {
                     marks.push(Symbol::ToSelf);
                 }
             }
-            if overview.trail.iter().flat_map(|row| &row.marks).any(|mark| mark.event == NodeEvent::Client) {
-                marks.push(Symbol::Client);
+            if overview
+                .trail
+                .iter()
+                .flat_map(|row| &row.node_events)
+                .any(|mark| mark.event == NodeEvent::Client)
+            {
+                marks.push(Symbol::ClientRequest);
             }
             for message in overview.in_flight(diagram) {
                 if is_blocked(message, diagram) {
@@ -132,6 +137,9 @@ impl LessonScreen {
 
 /// Whether the link or the receiver of a message in flight is down.
 fn is_blocked(&ShownMessage { from, to, .. }: &ShownMessage, diagram: &Diagram) -> bool {
-    let crosses_partition = diagram.groups.iter().any(|group| group.contains(from) != group.contains(to));
-    crosses_partition || diagram.cuts.contains(&(from, to)) || diagram.card(to).is_some_and(|card| !card.up)
+    let crosses_partition =
+        diagram.partition_groups.iter().any(|group| group.contains(from) != group.contains(to));
+    crosses_partition
+        || diagram.cut_links.contains(&(from, to))
+        || diagram.card(to).is_some_and(|card| !card.up)
 }

@@ -14,22 +14,23 @@ const ROWS_AROUND_EXPLANATION: u16 = 3;
 impl LessonScreen {
     /// The rows of each page of the text. There are none on a touch screen, which shows the text elsewhere.
     pub fn text_pages(&self) -> Vec<Vec<SheetRow>> {
-        let Some(cached) = self.cached_layout.as_ref().filter(|cached| cached.layout.text.rows > 0) else {
+        let Some(cached) = self.cached_layout.as_ref().filter(|cached| cached.layout.text_area.rows > 0)
+        else {
             return Vec::new();
         };
         let (_, (_, screen_rows), language) = cached.key;
-        let area = cached.layout.text;
+        let area = cached.layout.text_area;
         let columns = usize::from(area.columns);
 
         // An explanation on request may cover the picture. It has empty rows only if it need not.
-        if let Some(why) = &self.why {
+        if let Some(why) = &self.why_explanation {
             let most = area.rows.max(screen_rows.saturating_sub(ROWS_AROUND_EXPLANATION));
             let room = total_rows(&why.items, columns).clamp(area.rows.into(), most.into());
             return paginate(&why.items, columns, room);
         }
 
         // On a very low screen, the last row of the text may have to name the selected message.
-        let lacks_arrows = cached.boards.iter().any(|board| board.fit < Fit::Messages);
+        let lacks_arrows = cached.boards.iter().any(|board| board.fit < Fit::OneMessageRow);
         let touches_footer = area.row + area.rows + 1 == screen_rows;
         let names_selection =
             lacks_arrows && touches_footer && self.awaits_action() && self.selected_message().is_some();
@@ -51,13 +52,13 @@ impl LessonScreen {
     /// The caption, the items, or both. A verdict waits until the animation has ended.
     pub(super) fn text_items(&self, catalog: &MessageCatalog) -> Vec<SheetItem> {
         let caption = self.runner.caption();
-        if self.playback.is_none() && (caption.is_empty() || self.why.is_some()) {
-            return self.items(catalog);
+        if self.playback.is_none() && (caption.is_empty() || self.why_explanation.is_some()) {
+            return self.items_below_diagram(catalog);
         }
 
         let mut items = vec![SheetItem::new(TextRole::Explanation, caption)];
-        if self.playback.is_none() && self.runner.ends_with_verdict() {
-            items.extend(self.items(catalog));
+        if self.playback.is_none() && self.runner.ends_with_answer_verdict() {
+            items.extend(self.items_below_diagram(catalog));
         }
         items
     }
@@ -65,7 +66,7 @@ impl LessonScreen {
     /// Measures the text at this width.
     pub(super) fn text_rows(&self, columns: usize) -> TextRows {
         let caption = SheetItem::new(TextRole::Explanation, self.runner.caption());
-        if self.runner.ends_with_verdict() {
+        if self.runner.ends_with_answer_verdict() {
             return self.rows_with_verdict(caption, columns);
         }
         if !caption.blocks.is_empty() {
@@ -79,11 +80,11 @@ impl LessonScreen {
 
         let shortest = self.with_last_move(items, self.runner.language.catalog()).pop().unwrap_or_default();
         if self.runner.is_mission() || self.is_exercise() {
-            rows.unbroken = total_rows(&shortest, columns);
+            rows.largest_unbreakable_block = total_rows(&shortest, columns);
             rows.prefers_one_page = true;
         }
         if self.is_exercise() {
-            rows.instructions = rows.unbroken;
+            rows.exercise_instructions = rows.largest_unbreakable_block;
         }
         rows
     }
@@ -91,12 +92,12 @@ impl LessonScreen {
     /// The verdict must be seen with the caption. What follows may have another page, because the picture is the proof.
     fn rows_with_verdict(&self, caption: SheetItem, columns: usize) -> TextRows {
         let items = self.own_items();
-        let table_rows = self.runner.text_rows(&items, columns).unbroken;
+        let table_rows = self.runner.text_rows(&items, columns).largest_unbreakable_block;
 
         let mut together = vec![caption];
-        together.extend(items.into_iter().filter(|item| item.role.is_block()));
+        together.extend(items.into_iter().filter(|item| item.role.has_own_background()));
         let total = total_rows(&together, columns);
-        TextRows { total, unbroken: total.max(table_rows), ..TextRows::default() }
+        TextRows { total, largest_unbreakable_block: total.max(table_rows), ..TextRows::default() }
     }
 
     /// Whether the learner has made a move in an exercise, or has asked for a hint.
@@ -106,9 +107,9 @@ impl LessonScreen {
 
     /// Turns to the next page of the text. Returns false if there is none.
     pub(super) fn read_on(&mut self) -> bool {
-        let has_more = self.scroll + 1 < self.text_pages().len();
+        let has_more = self.text_page + 1 < self.text_pages().len();
         if has_more {
-            self.scroll += 1;
+            self.text_page += 1;
             self.playback = None;
         }
         has_more
@@ -117,14 +118,15 @@ impl LessonScreen {
     /// Turns to the page on which the hint begins, if there is one.
     pub(super) fn turn_to_hint(&mut self) {
         let has_hint = |page: &Vec<SheetRow>| page.iter().any(|row| row.role == TextRole::Hint);
-        self.scroll = self.text_pages().iter().position(has_hint).unwrap_or(self.scroll);
+        self.text_page = self.text_pages().iter().position(has_hint).unwrap_or(self.text_page);
     }
 
     /// Turns to the page with the selected answer.
     pub(super) fn turn_to_selection(&mut self) {
-        let has_selection =
-            |page: &Vec<SheetRow>| page.iter().any(|row| row.role == TextRole::OpenOption(true));
-        self.scroll = self.text_pages().iter().position(has_selection).unwrap_or(self.scroll);
+        let has_selection = |page: &Vec<SheetRow>| {
+            page.iter().any(|row| row.role == TextRole::OpenOption { is_selected: true })
+        };
+        self.text_page = self.text_pages().iter().position(has_selection).unwrap_or(self.text_page);
     }
 }
 

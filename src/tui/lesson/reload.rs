@@ -18,14 +18,14 @@ const FIRST_LINE: usize = 1;
 /// Makes the open lesson follow the changes of its file.
 pub fn watch(state: &mut State, file: PathBuf) {
     if let Some(screen) = state.screens.lesson_mut() {
-        screen.watched = Some(WatchedFile { stamp: stamp(&file), file });
+        screen.watched_file = Some(WatchedFile { stamp: stamp(&file), file });
     }
 }
 
 /// Reloads the lesson if the file was saved. Returns true if there is something new to draw.
 pub fn poll(state: &mut State) -> bool {
     let Some(screen) = state.screens.lesson_mut() else { return false };
-    let Some(watched) = &mut screen.watched else { return false };
+    let Some(watched) = &mut screen.watched_file else { return false };
 
     // The file has no stamp while it does not exist, as when an editor replaces it.
     let current_stamp = stamp(&watched.file);
@@ -62,14 +62,14 @@ fn show(state: &mut State, mut runner: Runner, watched: WatchedFile) -> UiText {
     let name = watched.file.file_name().unwrap_or_default().to_string_lossy().into_owned();
     if let Some(old) = state.screens.lesson() {
         runner.language = old.runner.language;
-        let task = runner.lesson().task(old.runner.task().id.get_ref());
+        let task = runner.lesson().task_index(old.runner.task().id.get_ref());
         // A task that was removed or renamed is found by its position.
         runner.go_to(task.unwrap_or(old.runner.position().task));
     }
 
     let mut fresh = update::new_screen(runner);
     update::enter_page(&mut fresh, state.reduced_motion);
-    fresh.watched = Some(watched);
+    fresh.watched_file = Some(watched);
 
     // A lab that is open over the lesson stays open.
     if let Some(screen) = state.screens.lesson_mut() {

@@ -16,7 +16,7 @@ use crate::tui::lab::keys::{LabAction, lesson_actions};
 use crate::tui::lab::panes::algorithm::command::AlgorithmCommand;
 use crate::tui::widgets::paint::{Painter, to_area};
 use crate::tui::widgets::touch::text::{self, button_label, is_key};
-use crate::tui::widgets::touch::{Item, Look, Panel, Picture, ScreenKind};
+use crate::tui::widgets::touch::{Item, Look, Panel, PictureSize, ScreenKind};
 use ratatui::layout::Rect;
 
 /// The text of the page, and the buttons that turn it or make a move.
@@ -27,15 +27,22 @@ pub fn panel(state: &State, screen: &LessonScreen) -> Panel {
     let mut items = page_items(state, screen);
 
     // Closing first ends an explanation or an animation, so leaving may take several commands.
-    let close_count = 1 + usize::from(screen.why.is_some()) + usize::from(screen.playback.is_some());
+    let close_count =
+        1 + usize::from(screen.why_explanation.is_some()) + usize::from(screen.playback.is_some());
     let mut panel = Panel {
         screen: ScreenKind::Lesson,
-        page: format!("{}/{}/{:?}/{}", screen.id(), position.task, position.page, screen.why.is_some()),
+        page_id: format!(
+            "{}/{}/{:?}/{}",
+            screen.id(),
+            position.task,
+            position.page,
+            screen.why_explanation.is_some()
+        ),
         title,
-        position: progress,
+        progress_text: progress,
         leave: Some(Item::button(
             "leave",
-            catalog.get(screen.leave_label(&state.home)),
+            catalog.get(screen.leave_label_key(&state.home)),
             vec![UiCommand::Close; close_count],
         )),
         picture: picture_size(screen, &items),
@@ -47,29 +54,35 @@ pub fn panel(state: &State, screen: &LessonScreen) -> Panel {
 
     let next = next_button(state, screen);
     if !screen.is_question() && !screen.awaits_action() {
-        panel.on_picture = next.commands.first().cloned();
+        panel.on_picture_tap = next.commands.first().cloned();
     }
-    if screen.awaits_action() && screen.why.is_none() {
+    if screen.awaits_action() && screen.why_explanation.is_none() {
         panel.controls = turn_controls(state, screen, &items);
-    } else if screen.runner.offers_best() || screen.runner.has_played_win() {
+    } else if screen.runner.offers_best_solution() || screen.runner.is_won_without_credit() {
         panel.controls.push(vec![rewind_button(state)]);
     } else if screen.offers_comparison() {
-        panel.controls.push(vec![Item::bound(
+        panel.controls.push(vec![Item::for_binding(
             "compare",
             binding_of(state, "v"),
             "keys.both-protocols",
             catalog,
         )]);
     } else if screen.rule_bug().is_some() {
-        panel.controls.push(vec![Item::bound("break", binding_of(state, "b"), "course.break-rule", catalog)]);
+        panel.controls.push(vec![Item::for_binding(
+            "break",
+            binding_of(state, "b"),
+            "course.break-rule",
+            catalog,
+        )]);
     }
     if screen.offers_solution {
-        let accept = Item::bound("solution", binding_of(state, "enter"), "keys.watch-solution", catalog);
+        let accept =
+            Item::for_binding("solution", binding_of(state, "enter"), "keys.watch-solution", catalog);
         panel.controls.insert(0, vec![accept]);
     }
     // The texts name this button, so it has one label whether it undoes an action or turns the page.
-    let undoes_move = command_of(state, "←") == Some(UiCommand::StepBack);
-    let undoes_rewind = screen.is_exercise() && screen.runner.has_rewind_to_undo();
+    let undoes_move = command_of(state, "←") == Some(UiCommand::UndoLastMove);
+    let undoes_rewind = screen.is_exercise() && screen.runner.can_undo_rewind();
     let back_key = if undoes_move || undoes_rewind { "u" } else { "←" };
     let back = Item::button("back", catalog.get("keys.back"), command_of(state, back_key));
     panel.controls.push(vec![back, middle_button(state, screen), next]);
@@ -78,14 +91,14 @@ pub fn panel(state: &State, screen: &LessonScreen) -> Panel {
         panel.add([Item::text(Look::Dim, format!("↶ {}", catalog.get("story.back")))]);
     }
     if screen.runner.is_mission() {
-        text::name_lab_buttons(&mut items, catalog);
+        text::replace_keys_with_buttons(&mut items, catalog);
     }
     if screen.shown_milestone().is_some() {
         items.extend(screen.runner.exit_buttons());
     }
-    panel.add(items.into_iter().filter_map(|item| text::of_sheet(item, catalog)));
+    panel.add(items.into_iter().filter_map(|item| text::from_sheet_item(item, catalog)));
     panel.add(screen.legend(usize::MAX, state.theme, catalog).map(|legend| Item::text(Look::Dim, legend)));
-    if let Some(question) = screen.tradeoff().filter(|_| screen.is_last()) {
+    if let Some(question) = screen.tradeoff().filter(|_| screen.is_last_page()) {
         let link = Item::choice("tradeoff", question.title.get(catalog.language), [UiCommand::OpenTradeoff]);
         panel.add([Item { aside: catalog.get("tradeoffs.one").into(), ..link }]);
     }
@@ -93,21 +106,21 @@ pub fn panel(state: &State, screen: &LessonScreen) -> Panel {
 }
 
 /// How much of the screen the picture gets on a page with these items.
-fn picture_size(screen: &LessonScreen, items: &[SheetItem]) -> Picture {
+fn picture_size(screen: &LessonScreen, items: &[SheetItem]) -> PictureSize {
     let runner = &screen.runner;
     let position = runner.position();
     let has_table = items.iter().flat_map(|item| &item.blocks).any(|block| !block.cells().is_empty());
 
     if matches!(position.page, Page::Exam | Page::End)
-        || (!runner.has_cluster() && runner.excerpt().is_none())
+        || (!runner.draws_nodes() && runner.excerpt().is_none())
     {
-        Picture::Hidden
+        PictureSize::Hidden
     } else if has_table {
-        Picture::Small
-    } else if screen.twin_diagram.is_some() || runner.lesson().quote(position.task).is_some() {
-        Picture::Tall
+        PictureSize::Small
+    } else if screen.twin_diagram.is_some() || runner.lesson().excerpt_of_task(position.task).is_some() {
+        PictureSize::Tall
     } else {
-        Picture::Half
+        PictureSize::Half
     }
 }
 
@@ -116,27 +129,27 @@ fn picture_size(screen: &LessonScreen, items: &[SheetItem]) -> Picture {
 fn middle_button(state: &State, screen: &LessonScreen) -> Item {
     let catalog = state.catalog();
     if let export @ Some(_) = binding_of(state, "S") {
-        Item::bound("export", export, "browser.take-along", catalog)
+        Item::for_binding("export", export, "browser.take-along", catalog)
     } else if screen.runner.position().page == Page::End {
-        Item::bound("practice", binding_of(state, "p"), "keys.practise", catalog)
+        Item::for_binding("practice", binding_of(state, "p"), "keys.practise", catalog)
     } else if screen.is_inspecting {
-        Item::bound("why", binding_of(state, "i"), "keys.close", catalog)
-    } else if screen.why.is_none()
-        && (screen.awaits_action() || screen.awaits_mission() || screen.runner.offers_best())
+        Item::for_binding("why", binding_of(state, "i"), "keys.close", catalog)
+    } else if screen.why_explanation.is_none()
+        && (screen.awaits_action() || screen.awaits_mission() || screen.runner.offers_best_solution())
     {
-        Item::bound("hint", binding_of(state, "H"), "keys.why", catalog)
+        Item::for_binding("hint", binding_of(state, "H"), "keys.why", catalog)
     } else {
-        Item::bound("why", binding_of(state, "w"), "keys.why", catalog)
+        Item::for_binding("why", binding_of(state, "w"), "keys.why", catalog)
     }
 }
 
 /// The text of the page, or as much of its caption as the animation has reached.
 fn page_items(state: &State, screen: &LessonScreen) -> Vec<SheetItem> {
     let caption = screen.runner.caption();
-    let revealed_chars = screen.playback.as_ref().map(|playback| playback.frame().revealed_chars);
+    let revealed_chars = screen.playback.as_ref().map(|playback| playback.frame().caption_chars);
     match revealed_chars {
         // Until the first event, the text of the previous page stays, dimmed.
-        Some(0) => vec![SheetItem::new(TextRole::Earlier, screen.lingering_text().to_vec())],
+        Some(0) => vec![SheetItem::new(TextRole::EarlierText, screen.text_kept_during_animation().to_vec())],
         Some(chars) => vec![SheetItem::new(TextRole::Explanation, first_chars(caption, chars))],
         None => screen.text_items(state.catalog()),
     }
@@ -158,16 +171,20 @@ pub(crate) fn next_button(state: &State, screen: &LessonScreen) -> Item {
         Some((_, UiCommand::Deliver)) => {
             let message = screen.message_to_deliver();
             let note = message.map_or_default(|message| message.description(catalog));
-            Item { note, ..Item::main(catalog.get("browser.deliver"), message.map(|_| UiCommand::Deliver)) }
+            Item {
+                note,
+                ..Item::main_button(catalog.get("browser.deliver"), message.map(|_| UiCommand::Deliver))
+            }
         }
         Some((label, command)) => {
-            let lacks_answer =
-                command == UiCommand::Continue && screen.is_question() && screen.runner.chosen().is_none();
+            let lacks_answer = command == UiCommand::Continue
+                && screen.is_question()
+                && screen.runner.chosen_option().is_none();
             let command = if lacks_answer { None } else { Some(command) };
-            let reads_on = !screen.is_question() && !screen.runner.is_past_tasks();
-            Item { reads_on, ..Item::main(&catalog.format(&label), command) }
+            let allows_quick_presses = !screen.is_question() && !screen.runner.is_past_tasks();
+            Item { allows_quick_presses, ..Item::main_button(&catalog.format(&label), command) }
         }
-        None => Item::main(catalog.get("keys.go-on"), []),
+        None => Item::main_button(catalog.get("keys.go-on"), []),
     }
 }
 
@@ -182,8 +199,10 @@ fn turn_controls(state: &State, screen: &LessonScreen, items: &[SheetItem]) -> V
     actions.push(Item::button("select", &button_label("↓", catalog), command_of(state, "↓")));
     actions.push(Item::button("phase", &button_label("→", catalog), command_of(state, "→")));
     if names_key(items, "tab b") {
-        let commands =
-            [UiCommand::Lab, UiCommand::LabCommand(LabCommand::Algorithm(AlgorithmCommand::NextChangeable))];
+        let commands = [
+            UiCommand::OpenLab,
+            UiCommand::LabCommand(LabCommand::Algorithm(AlgorithmCommand::NextLineWithBug)),
+        ];
         actions.push(Item::button("break", &button_label("tab b", catalog), commands));
     }
     actions.push(rewind_button(state));
@@ -193,7 +212,7 @@ fn turn_controls(state: &State, screen: &LessonScreen, items: &[SheetItem]) -> V
 }
 
 fn rewind_button(state: &State) -> Item {
-    Item::bound("rewind", binding_of(state, "R"), "keys.rewind", state.catalog())
+    Item::for_binding("rewind", binding_of(state, "R"), "keys.rewind", state.catalog())
 }
 
 /// A button for each action that the task needs or its text names.
@@ -201,15 +220,19 @@ fn action_buttons(state: &State, screen: &LessonScreen, items: &[SheetItem]) -> 
     let catalog = state.catalog();
     let mut buttons = Vec::new();
     for row in lesson_actions() {
-        let Some(key) = row.label() else { continue };
-        if !screen.needs(row.verb) && !names_key(items, key) {
+        let Some(key) = row.key_label() else { continue };
+        if !screen.needs_verb(row.script_verb) && !names_key(items, key) {
             continue;
         }
 
-        let event = screen.move_for(row.verb).ok();
+        let event = screen.move_for(row.script_verb).ok();
         let heals = event == Some(Event::Heal(None));
         let label = if heals { catalog.get("keys.mend-all").into() } else { button_label(key, catalog) };
-        buttons.push(Item::button(row.action.name(), &label, event.map(|_| UiCommand::ApplyVerb(row.verb))));
+        buttons.push(Item::button(
+            row.action.name(),
+            &label,
+            event.map(|_| UiCommand::ApplyVerb(row.script_verb)),
+        ));
     }
     buttons
 }
@@ -222,10 +245,10 @@ fn names_key(items: &[SheetItem], label: &str) -> bool {
 
 fn node_buttons(screen: &LessonScreen) -> Vec<Item> {
     let mut buttons = Vec::new();
-    for node in screen.show.nodes.iter() {
+    for node in screen.visibility.nodes.iter() {
         let name = format!("node-{}", node.number());
         let button = Item::choice(name, &node.to_string(), [UiCommand::SelectNode(node)]);
-        buttons.push(Item { selected: node == screen.node, ..button });
+        buttons.push(Item { selected: node == screen.selected_node, ..button });
     }
     buttons
 }

@@ -6,25 +6,29 @@ use crate::tui::app::State;
 use crate::tui::list;
 use crate::tui::terminal::KeyCode;
 
-pub(crate) fn in_practice(state: &State, practice: &Practice, code: KeyCode) -> Option<Binding> {
+pub(crate) fn practice_binding(state: &State, practice: &Practice, code: KeyCode) -> Option<Binding> {
     match code {
         KeyCode::Esc if practice.is_animating() => bind("keys.skip-animation", UiCommand::Close),
         KeyCode::Esc if state.paused_lesson.is_some() => bind("keys.to-lesson", UiCommand::Close),
-        KeyCode::Esc => bind(state.home.label_from_practice(), UiCommand::Close),
+        KeyCode::Esc => bind(state.home.leave_practice_label_key(), UiCommand::Close),
         KeyCode::Char(' ') | KeyCode::Enter | KeyCode::PageDown if state.hit_map.has_more_text() => {
             bind("keys.rest", UiCommand::ScrollDown)
         }
         KeyCode::Char(' ') | KeyCode::Enter => bind(continue_label(practice)?, UiCommand::Continue),
         KeyCode::Char(digit @ '1'..='9') if practice.is_asking() => {
             let index = digit_index(digit);
-            let is_an_answer = index < practice.case().answers().count();
-            if is_an_answer { bind("keys.answer", UiCommand::Choose(index)) } else { None }
+            let is_an_answer = index < practice.current_question().answers().count();
+            if is_an_answer { bind("keys.answer", UiCommand::OpenIndex(index)) } else { None }
         }
-        KeyCode::Left if practice.last_verdict.is_some() => bind("keys.back", UiCommand::Back),
-        KeyCode::Char('l') if practice.related_lesson().is_some() => bind("keys.lesson", UiCommand::Open),
-        KeyCode::Char('i') if practice.has_fields() => bind("keys.fields", UiCommand::Fields),
-        KeyCode::Char('r') if practice.mistake().is_some() => bind("keys.again", UiCommand::Replay),
-        KeyCode::Tab if practice.mistake().is_some() => bind("keys.closer", UiCommand::Lab),
+        KeyCode::Left if practice.previous_question.is_some() => bind("keys.back", UiCommand::Back),
+        KeyCode::Char('l') if practice.related_lesson().is_some() => {
+            bind("keys.lesson", UiCommand::OpenSelected)
+        }
+        KeyCode::Char('i') if practice.has_message_fields() => {
+            bind("keys.fields", UiCommand::ToggleMessageFields)
+        }
+        KeyCode::Char('r') if practice.mistake().is_some() => bind("keys.again", UiCommand::ReplayAnimation),
+        KeyCode::Tab if practice.mistake().is_some() => bind("keys.closer", UiCommand::OpenLab),
         _ if practice.is_asking() => list::binding(code),
         _ => None,
     }
@@ -33,17 +37,17 @@ pub(crate) fn in_practice(state: &State, practice: &Practice, code: KeyCode) -> 
 /// The label of the key that continues in practice, or `None` if it is not possible to continue yet.
 fn continue_label(practice: &Practice) -> Option<&'static str> {
     let label = match &practice.phase {
-        Phase::Asking if practice.selected.is_some() => "keys.answer",
-        Phase::Asking | Phase::Simulating(_) | Phase::FindingCase(_) => return None,
-        Phase::End if matches!(practice.mode, PracticeMode::Night(_)) => "keys.next-night",
-        Phase::End if practice.is_test => "keys.go-on",
+        Phase::Asking if practice.selected_answer.is_some() => "keys.answer",
+        Phase::Asking | Phase::RunningNightShift(_) | Phase::FindingCase(_) => return None,
+        Phase::End if matches!(practice.mode, PracticeMode::NightShift(_)) => "keys.next-night",
+        Phase::End if practice.is_placement_test => "keys.go-on",
         Phase::End => "keys.next-round",
-        Phase::Harmless(aftermath) if aftermath.elsewhere.is_some() => "keys.other-case",
+        Phase::HarmlessMistake(aftermath) if aftermath.in_other_case.is_some() => "keys.other-case",
         Phase::Correct
-        | Phase::Incorrect
+        | Phase::WrongClusterAnswer
         | Phase::FindingConsequence(_)
-        | Phase::Harmless(_)
-        | Phase::Consequence(_) => {
+        | Phase::HarmlessMistake(_)
+        | Phase::ShowingConsequence(_) => {
             if practice.round().is_some() {
                 "round.next"
             } else {

@@ -9,7 +9,7 @@ use crate::tui::action::UiCommand;
 use crate::tui::app::State;
 use crate::tui::app::bindings::{binding_of, command_of};
 use crate::tui::widgets::paint::Painter;
-use crate::tui::widgets::touch::{Item, Look, Panel, Picture, ScreenKind, text};
+use crate::tui::widgets::touch::{Item, Look, Panel, PictureSize, ScreenKind, text};
 use ratatui::layout::Rect;
 
 /// The question or its feedback, and the buttons that replay, open the lab, and continue.
@@ -23,28 +23,28 @@ pub fn panel(state: &State, practice: &Practice) -> Panel {
     let leave = vec![UiCommand::Close; 1 + usize::from(is_playing)];
     let mut panel = Panel {
         screen: ScreenKind::Practice,
-        page: format!("{}/{}", heading.position, practice.is_over()),
+        page_id: format!("{}/{}", heading.position, practice.is_over()),
         title: heading.game,
-        position: heading.position,
-        leave: Some(Item::button("leave", catalog.get(state.home.label_from_practice()), leave)),
+        progress_text: heading.position,
+        leave: Some(Item::button("leave", catalog.get(state.home.leave_practice_label_key()), leave)),
         picture: match mistake {
-            Some(_) => Picture::Half,
-            None if practice.is_over() => Picture::Hidden,
-            None => Picture::Small,
+            Some(_) => PictureSize::Half,
+            None if practice.is_over() => PictureSize::Hidden,
+            None => PictureSize::Small,
         },
         ..Panel::default()
     };
 
     let next = match binding_of(state, "space") {
-        Some((label, command)) => Item::main(&catalog.format(&label), [command]),
-        None => Item::main(catalog.get("keys.next-message"), []),
+        Some((label, command)) => Item::main_button(&catalog.format(&label), [command]),
+        None => Item::main_button(catalog.get("keys.next-message"), []),
     };
     if is_playing {
-        panel.on_picture = Some(UiCommand::Close);
+        panel.on_picture_tap = Some(UiCommand::Close);
     } else if !practice.is_asking() && !practice.is_over() {
-        panel.on_picture = next.commands.first().cloned();
+        panel.on_picture_tap = next.commands.first().cloned();
     }
-    let again = Item::bound("again", binding_of(state, "r"), "keys.again", catalog);
+    let again = Item::for_binding("again", binding_of(state, "r"), "keys.again", catalog);
     let lab = Item::button("lab", catalog.get("keys.lab"), command_of(state, "tab"));
     panel.controls = vec![vec![again, lab, next]];
 
@@ -67,16 +67,16 @@ fn add_case(panel: &mut Panel, state: &State, practice: &Practice) {
 
     let shows_other_case = mistake.is_some_and(|mistake| mistake.other_case().is_some());
     if !practice.is_over() && !shows_other_case {
-        let question = practice.case();
+        let question = practice.current_question();
         // The picture may be too small for the table, and the answer depends on it.
-        let mut lines = if mistake.is_none() { question.givens().lines(catalog) } else { Vec::new() };
+        let mut lines = if mistake.is_none() { question.given_state().lines(catalog) } else { Vec::new() };
         lines.extend(question.message_text().map(|message| catalog.format(&message)));
         panel.add(lines.into_iter().map(|line| Item::text(Look::Plain, line)));
     }
 
     // The explanation needs the room of the answers that are neither chosen nor right.
     let items = practice.items(catalog).into_iter().filter(|item| item.role != TextRole::OtherOption);
-    panel.add(items.filter_map(|item| text::of_sheet(item, catalog)));
+    panel.add(items.filter_map(|item| text::from_sheet_item(item, catalog)));
 }
 
 pub fn draw(painter: &mut Painter<'_>, area: Rect, practice: &Practice) {

@@ -4,18 +4,18 @@
 //! questions with feedback, which also serves as the placement test; a *night shift*, in which the learner answers for
 //! one node of a running cluster; and *sabotage*, in which the learner looks for the harmful answer.
 //!
-//! Each question moves through the [`Phase`]s: it is asked, answered and explained. The *aftermath* of a wrong answer
-//! is what it leads to, in the case that was asked or else in another one. Finding a case or an aftermath takes a
+//! Each question moves through the [`Phase`]s: it is asked, answered and explained. The *outcome* of a wrong answer
+//! is what it leads to, in the case that was asked or else in another one. Finding a case or an outcome takes a
 //! search. That runs in the background, and [`tick`] collects its result.
 
-use super::{Mistake, MistakeSource, Phase, Practice, PracticeMode, Verdict};
+use super::{AnsweredQuestion, Mistake, MistakeSource, Phase, Practice, PracticeMode};
 use crate::model::{Diagnostic, Event, UiText};
 use crate::session::Session;
 use crate::sim::script::ScriptCommand;
-use crate::teaching::lesson::course::Next;
+use crate::teaching::lesson::course::NextInCourse;
 use crate::teaching::practice::{
-    Aftermath, CASES, Case, Consequence, MasteryByRule, NightShift, Round, Rule, SABOTAGE_CASES, Sabotage,
-    all_rules,
+    Case, Consequence, MasteryByRule, NightShift, QUESTIONS_PER_ROUND, Round, Rule, SABOTAGE_CASES, Sabotage,
+    WrongAnswerOutcome, all_rules,
 };
 use crate::tui::action::UiCommand;
 use crate::tui::app::screens::Screen;
@@ -24,8 +24,8 @@ use crate::tui::home::navigation::{leave_practice, show_home};
 use crate::tui::lab::mode::Mode;
 use crate::tui::lab::{Lab, Notice};
 use crate::tui::lesson;
-use crate::tui::lesson::update::FRAME;
-use crate::tui::list::{step_into, step_wrapping};
+use crate::tui::lesson::update::FRAME_INTERVAL;
+use crate::tui::list::{first_selection, step_wrapping};
 use crate::tui::widgets::playback::Playback;
 use crate::util::background::{IS_OPTIMIZED, run_or_spawn, spawn};
 use std::sync::Arc;
@@ -41,7 +41,7 @@ const CONFIRMATION_TIME: Duration = Duration::from_secs(1);
 /// Begins a round about these rules, or about all of Raft, or else the placement test. An interrupted round continues.
 pub fn open(state: &mut State, about: Vec<Rule>, is_test: bool) {
     let today = state.today;
-    let mastery = store(state).progress().practice();
+    let mastery = store(state).progress().practice_mastery();
     let rules = if about.is_empty() { all_rules(crate::catalog::DEFAULT_PROTOCOL).collect() } else { about };
 
     // Whatever was interrupted is either continued or discarded.
@@ -54,7 +54,11 @@ pub fn open(state: &mut State, about: Vec<Rule>, is_test: bool) {
     }
 
     let seed = seed(&mastery, today);
-    let round = if is_test { Round::placement(seed) } else { Round::planned(seed, rules, &mastery, today) };
+    let round = if is_test {
+        Round::placement_test(seed)
+    } else {
+        Round::for_rules_deferred(seed, rules, &mastery, today)
+    };
     begin(state, round.map(|round| Practice::new(PracticeMode::Round(round.into()), is_test)));
     next_case(state);
 }
@@ -66,22 +70,22 @@ pub(crate) fn open_round(state: &mut State, rules: Vec<Rule>) {
 }
 
 /// Begins the placement test.
-pub(crate) fn open_test(state: &mut State) {
+pub(crate) fn open_placement_test(state: &mut State) {
     let is_test = true;
     open(state, Vec::new(), is_test);
 }
 
 /// Begins a night shift, or continues an interrupted one.
-pub fn open_night(state: &mut State) {
+pub fn open_night_shift(state: &mut State) {
     let paused = state.paused_practice.take();
     if let Some(paused) = paused
-        && matches!(paused.mode, PracticeMode::Night(_))
+        && matches!(paused.mode, PracticeMode::NightShift(_))
     {
         return state.screens.open(Screen::Practice(paused));
     }
 
     let night = NightShift::new(game_seed(state));
-    begin(state, night.map(|night| new_game(PracticeMode::Night(night.into()))));
+    begin(state, night.map(|night| new_game(PracticeMode::NightShift(night.into()))));
 }
 
 /// A night shift or a sabotage game, neither of which can be the placement test.
@@ -113,8 +117,8 @@ fn next_case(state: &mut State) {
 async fn draw_case(mut mode: PracticeMode) -> Result<PracticeMode, UiText> {
     let drawn = match &mut mode {
         PracticeMode::Round(round) => round.advance_async().await,
-        PracticeMode::Sabotage(game) => game.draw().await,
-        PracticeMode::Night(_) => Ok(()),
+        PracticeMode::Sabotage(game) => game.find_next_case().await,
+        PracticeMode::NightShift(_) => Ok(()),
     };
     drawn.map(|()| mode).map_err(|error| error.message)
 }
@@ -136,7 +140,7 @@ fn set_case(practice: &mut Practice, drawn: Result<PracticeMode, UiText>, notice
 /// The seed of a game. Games do not change the learner's progress, so their number makes each seed a new one.
 fn game_seed(state: &mut State) -> u64 {
     state.games_started += 1;
-    seed(&store(state).progress().practice(), state.today) + state.games_started
+    seed(&store(state).progress().practice_mastery(), state.today) + state.games_started
 }
 
 /// A seed that changes with the day and with every answer, so that there are always new cases.
@@ -157,36 +161,36 @@ fn begin(state: &mut State, practice: Result<Practice, Diagnostic>) {
 pub fn perform(state: &mut State, command: &UiCommand) {
     let Some(practice) = state.screens.practice_mut() else { return };
     let scrolled = std::mem::take(&mut practice.scroll);
-    let is_confirmation = !std::mem::take(&mut practice.confirms_for).is_zero();
+    let is_confirmation = !std::mem::take(&mut practice.confirm_time_left).is_zero();
     match command {
         UiCommand::Continue | UiCommand::ScrollDown if is_confirmation => {}
-        UiCommand::Choose(index) if practice.is_asking() => {
-            practice.confirms_for = CONFIRMATION_TIME;
+        UiCommand::OpenIndex(index) if practice.is_asking() => {
+            practice.confirm_time_left = CONFIRMATION_TIME;
             answer(state, *index);
         }
         UiCommand::Back => return_to_verdict(practice),
         UiCommand::ScrollDown => practice.scroll = scrolled + state.hit_map.rows_shown(),
         UiCommand::SelectIndex(index) if practice.is_asking() => answer(state, *index),
         UiCommand::MoveSelection(by) if practice.is_asking() => {
-            let count = practice.case().answers().count();
+            let count = practice.current_question().answers().count();
             let next = practice
-                .selected
-                .map_or(step_into(*by, count), |selected| step_wrapping(selected, *by, count));
-            practice.selected = Some(next);
+                .selected_answer
+                .map_or(first_selection(*by, count), |selected| step_wrapping(selected, *by, count));
+            practice.selected_answer = Some(next);
         }
         UiCommand::Continue | UiCommand::NextLesson => advance(state),
-        UiCommand::Replay => {
+        UiCommand::ReplayAnimation => {
             if let Some(mistake) = mistake_mut(practice) {
                 mistake.playback.time = Duration::ZERO;
             }
         }
-        UiCommand::Fields => practice.shows_fields = !practice.shows_fields,
-        UiCommand::Open => {
+        UiCommand::ToggleMessageFields => practice.shows_message_fields = !practice.shows_message_fields,
+        UiCommand::OpenSelected => {
             if let Some(card) = practice.related_lesson() {
                 lesson::update::open_from_practice(state, card);
             }
         }
-        UiCommand::Lab => open_lab(state),
+        UiCommand::OpenLab => open_lab(state),
         UiCommand::Close => match running_animation(practice) {
             Some(playback) => playback.finish(),
             None => leave(state),
@@ -197,12 +201,15 @@ pub fn perform(state: &mut State, command: &UiCommand) {
 
 /// Returns to where practice was opened. An unfinished round can be resumed later.
 fn leave(state: &mut State) {
-    let paused = state.screens.close_practice().filter(|practice| !practice.is_over() && !practice.is_test);
+    let paused =
+        state.screens.close_practice().filter(|practice| !practice.is_over() && !practice.is_placement_test);
     leave_practice(state);
 
     if let Some(round) = paused.as_ref().and_then(|practice| practice.round()) {
-        let question_number = round.question_number().clamp(1, CASES);
-        state.notice = Some(UiText::plain("round.left").with("task", question_number).with("tasks", CASES));
+        let question_number = round.question_number().clamp(1, QUESTIONS_PER_ROUND);
+        state.notice = Some(
+            UiText::plain("round.left").with("task", question_number).with("tasks", QUESTIONS_PER_ROUND),
+        );
     }
     state.paused_practice = paused;
 }
@@ -211,23 +218,26 @@ fn leave(state: &mut State) {
 fn answer(state: &mut State, index: usize) {
     let reduced_motion = state.reduced_motion;
     let Some(practice) = state.screens.practice_mut() else { return };
-    let correct_index = practice.case().correct_index();
+    let correct_index = practice.current_question().correct_index();
     let is_right = index == correct_index;
     // The placement test does not count as practice of a rule.
-    let to_record =
-        if practice.is_test { None } else { practice.round().and_then(|round| round.unanswered()) };
+    let to_record = if practice.is_placement_test {
+        None
+    } else {
+        practice.round().and_then(|round| round.unanswered_rule_and_trap())
+    };
 
-    practice.last_verdict = None;
-    practice.selected = Some(index);
+    practice.previous_question = None;
+    practice.selected_answer = Some(index);
     practice.phase = match &mut practice.mode {
-        PracticeMode::Night(night) => {
+        PracticeMode::NightShift(night) => {
             let night = NightShift::clone(night);
-            Phase::Simulating(spawn(async move { Box::new(night.answer_async(index).await) }))
+            Phase::RunningNightShift(spawn(async move { Box::new(night.answer_async(index).await) }))
         }
         PracticeMode::Sabotage(game) => {
             // Whichever answer was chosen, the animation shows the harmful one.
             game.answer(index);
-            let harmful = game.harmful();
+            let harmful = game.harmful_answer_index();
             let Some(aftermath) = game.consequences(harmful).cloned() else { return };
             consequence_phase(aftermath, game.case(), harmful, reduced_motion)
         }
@@ -246,8 +256,10 @@ fn answer(state: &mut State, index: usize) {
 
 /// Starts the search for what a wrong answer leads to. Only a question about one node has a run to continue.
 fn find_consequence(round: &Round, index: usize) -> Phase {
-    let Some(case) = round.question().case().cloned() else { return Phase::Incorrect };
-    Phase::FindingConsequence(spawn(async move { Arc::new(Aftermath::of_async(&case, index).await) }))
+    let Some(case) = round.question().case().cloned() else { return Phase::WrongClusterAnswer };
+    Phase::FindingConsequence(spawn(
+        async move { Arc::new(WrongAnswerOutcome::of_async(&case, index).await) },
+    ))
 }
 
 /// Does what `space` does in the current phase.
@@ -256,17 +268,17 @@ fn advance(state: &mut State) {
     let Some(practice) = state.screens.practice_mut() else { return };
 
     match &practice.phase {
-        Phase::Simulating(_) | Phase::FindingCase(_) => {}
+        Phase::RunningNightShift(_) | Phase::FindingCase(_) => {}
         Phase::Asking => {
-            if let Some(index) = practice.selected {
+            if let Some(index) = practice.selected_answer {
                 answer(state, index);
             }
         }
-        Phase::Harmless(aftermath) if aftermath.elsewhere.is_some() => {
+        Phase::HarmlessMistake(aftermath) if aftermath.in_other_case.is_some() => {
             practice.phase = selected_consequence_phase(aftermath.clone(), practice, reduced_motion);
         }
-        Phase::End if practice.is_test => {
-            let start = practice.start.unwrap_or(Next::Closing);
+        Phase::End if practice.is_placement_test => {
+            let start = practice.recommended_start.unwrap_or(NextInCourse::ClosingPage);
             leave(state);
             // The test has led into the course, so that is where its lessons return to.
             show_home(state);
@@ -277,14 +289,14 @@ fn advance(state: &mut State) {
                 let rules = round.rules().to_vec();
                 open_round(state, rules);
             }
-            PracticeMode::Night(_) => open_night(state),
+            PracticeMode::NightShift(_) => open_night_shift(state),
             PracticeMode::Sabotage(_) => open_sabotage(state),
         },
         Phase::Correct
-        | Phase::Incorrect
+        | Phase::WrongClusterAnswer
         | Phase::FindingConsequence(_)
-        | Phase::Harmless(_)
-        | Phase::Consequence(_) => leave_feedback(state),
+        | Phase::HarmlessMistake(_)
+        | Phase::ShowingConsequence(_) => leave_feedback(state),
     }
 }
 
@@ -292,25 +304,28 @@ fn advance(state: &mut State) {
 fn leave_feedback(state: &mut State) {
     let Some(practice) = state.screens.practice_mut() else { return };
     let phase = std::mem::replace(&mut practice.phase, Phase::Asking);
-    if let Phase::Consequence(mistake) = &phase {
+    if let Phase::ShowingConsequence(mistake) = &phase {
         practice.last_mistake = Some(Mistake::clone(mistake));
     }
-    practice.last_verdict =
-        Some(Verdict { mode: practice.mode.clone(), selected: practice.selected.take(), phase });
+    practice.previous_question = Some(AnsweredQuestion {
+        mode: practice.mode.clone(),
+        selected: practice.selected_answer.take(),
+        phase,
+    });
 
     match &practice.mode {
         PracticeMode::Round(round) if !round.is_over() => next_case(state),
-        PracticeMode::Sabotage(game) if game.number() < SABOTAGE_CASES => next_case(state),
+        PracticeMode::Sabotage(game) if game.case_number() < SABOTAGE_CASES => next_case(state),
         PracticeMode::Round(_) | PracticeMode::Sabotage(_) => end(state),
-        PracticeMode::Night(_) => {}
+        PracticeMode::NightShift(_) => {}
     }
 }
 
 /// Shows the last verdict again. Cases are drawn from the game's seed, so the same question follows it.
 fn return_to_verdict(practice: &mut Practice) {
-    let Some(Verdict { mode, selected, phase }) = practice.last_verdict.take() else { return };
+    let Some(AnsweredQuestion { mode, selected, phase }) = practice.previous_question.take() else { return };
     practice.mode = mode;
-    practice.selected = selected;
+    practice.selected_answer = selected;
     practice.phase = phase;
 }
 
@@ -322,7 +337,7 @@ fn end(state: &mut State) {
     if !reduced_motion && let Some(mistake) = &mut practice.last_mistake {
         mistake.playback.time = Duration::ZERO;
     }
-    if practice.is_test {
+    if practice.is_placement_test {
         mark_known_lessons(state);
     }
 }
@@ -331,13 +346,14 @@ fn end(state: &mut State) {
 fn mark_known_lessons(state: &mut State) {
     let Some(round) = state.screens.practice().and_then(|practice| practice.round()) else { return };
     for lesson in round.known_lessons() {
-        let notice = store(state).change(lesson, |record| record.known |= record.task.is_none());
+        let notice =
+            store(state).update_lesson(lesson, |record| record.known_from_test |= record.task.is_none());
         state.notice = notice.or(state.notice.take());
     }
 
     let first = store(state).progress().course().remaining().next();
     if let Some(practice) = state.screens.practice_mut() {
-        practice.start = Some(first.map_or(Next::Closing, Next::Lesson));
+        practice.recommended_start = Some(first.map_or(NextInCourse::ClosingPage, NextInCourse::Lesson));
         // The last page is about where to start.
         practice.last_mistake = None;
     }
@@ -348,13 +364,13 @@ fn open_lab(state: &mut State) {
     let Some(mistake) = state.screens.practice().and_then(|practice| practice.mistake()) else { return };
     let Some(example) = mistake.example_run() else { return };
     let mut session = example.session.copy_until(example.session.history().cursor());
-    let answered = answer_moment(&session, example.begin);
+    let answered = answer_moment(&session, example.before_wrong_answer);
     let result = session.run(ScriptCommand::Goto(answered as u64), &mut |_| {});
     debug_assert!(result.is_ok(), "the run has been there");
 
-    let heading = UiText::plain("round.lab").with("node", mistake.node);
-    let mut lab = Lab::unrecorded(session);
-    lab.selection.node = mistake.node;
+    let heading = UiText::plain("round.lab").with("node", mistake.learner_node);
+    let mut lab = Lab::without_journal(session);
+    lab.selection.node = mistake.learner_node;
     lab.run.mode = Mode::Free { title: vec![heading, mistake.answer.clone()] };
     lab.notice = Some(Notice::Info(UiText::plain("round.lab-keys")));
     state.screens.open(Screen::Lab(Box::new(lab)));
@@ -380,7 +396,7 @@ fn running_animation(practice: &mut Practice) -> Option<&mut Playback> {
 
 fn mistake_mut(practice: &mut Practice) -> Option<&mut Mistake> {
     match &mut practice.phase {
-        Phase::Consequence(mistake) => Some(mistake),
+        Phase::ShowingConsequence(mistake) => Some(mistake),
         Phase::End => practice.last_mistake.as_mut(),
         _ => None,
     }
@@ -393,22 +409,22 @@ pub fn tick(
     reduced_motion: bool,
     notice: &mut Option<UiText>,
 ) -> bool {
-    practice.confirms_for = practice.confirms_for.saturating_sub(time);
+    practice.confirm_time_left = practice.confirm_time_left.saturating_sub(time);
     match &practice.phase {
         Phase::FindingConsequence(search) => {
             let (Some(aftermath), _) = search.poll() else { return false };
-            let harms_in_this_case = matches!(aftermath.here, Consequence::Harm(_));
+            let harms_in_this_case = matches!(aftermath.in_this_case, Consequence::Harm(_));
             practice.phase = if harms_in_this_case {
                 selected_consequence_phase(aftermath, practice, reduced_motion)
             } else {
-                Phase::Harmless(aftermath)
+                Phase::HarmlessMistake(aftermath)
             };
         }
         Phase::FindingCase(search) => {
             let (Some(drawn), _) = search.poll() else { return false };
             set_case(practice, drawn, notice);
         }
-        Phase::Simulating(search) => {
+        Phase::RunningNightShift(search) => {
             let (Some(night), _) = search.poll() else { return false };
             resume_night(practice, night, reduced_motion);
         }
@@ -421,52 +437,63 @@ pub fn tick(
 }
 
 /// The consequences of the selected answer as an animation.
-fn selected_consequence_phase(aftermath: Arc<Aftermath>, practice: &Practice, reduced_motion: bool) -> Phase {
-    let index = practice.selected.unwrap_or_default();
-    match practice.case().case() {
+fn selected_consequence_phase(
+    aftermath: Arc<WrongAnswerOutcome>,
+    practice: &Practice,
+    reduced_motion: bool,
+) -> Phase {
+    let index = practice.selected_answer.unwrap_or_default();
+    match practice.current_question().case() {
         Some(case) => consequence_phase(aftermath, case, index, reduced_motion),
-        None => Phase::Incorrect,
+        None => Phase::WrongClusterAnswer,
     }
 }
 
 /// The animation of what the answer with this index leads to. If it does no harm in the case that was asked, the
-/// aftermath has another case in which it does.
-fn consequence_phase(aftermath: Arc<Aftermath>, asked: &Case, index: usize, reduced_motion: bool) -> Phase {
-    let shown = aftermath.elsewhere.as_ref().map_or(asked, |(case, _)| case);
-    let learners_node = shown.me();
-    let answer = asked.answer_in(shown, index).unwrap_or_default();
+/// outcome has another case in which it does.
+fn consequence_phase(
+    aftermath: Arc<WrongAnswerOutcome>,
+    asked: &Case,
+    index: usize,
+    reduced_motion: bool,
+) -> Phase {
+    let shown = aftermath.in_other_case.as_ref().map_or(asked, |(case, _)| case);
+    let learners_node = shown.learner_node();
+    let answer = asked.same_answer_in(shown, index).unwrap_or_default();
     // The other case may teach a different point.
-    let index_in_shown = asked.answer_index_in(shown, index).unwrap_or(index);
-    let takeaway = shown.takeaway_after(index_in_shown);
+    let index_in_shown = asked.same_answer_index_in(shown, index).unwrap_or(index);
+    let takeaway = shown.takeaway_for_wrong_answer(index_in_shown);
 
     match Mistake::new(MistakeSource::Answer(aftermath), (learners_node, answer), takeaway, reduced_motion) {
-        Some(mistake) => Phase::Consequence(Box::new(mistake)),
+        Some(mistake) => Phase::ShowingConsequence(Box::new(mistake)),
         None => Phase::Correct,
     }
 }
 
 /// The next message of the night shift, or its end.
 fn resume_night(practice: &mut Practice, night: Box<NightShift>, reduced_motion: bool) {
-    practice.selected = None;
+    practice.selected_answer = None;
     practice.phase = if night.is_over() { Phase::End } else { Phase::Asking };
     practice.last_mistake = fatal_mistake(&night, reduced_motion);
-    practice.mode = PracticeMode::Night(night);
+    practice.mode = PracticeMode::NightShift(night);
 }
 
 /// The answer that has ended a night shift, if one has.
 fn fatal_mistake(night: &NightShift, reduced_motion: bool) -> Option<Mistake> {
-    let source = MistakeSource::Night(night.harm()?.clone());
+    let source = MistakeSource::NightShift(night.violating_run()?.clone());
     let (case, index) = night.harmful_mistake()?;
     let answer = case.answers().nth(index).unwrap_or_default();
-    Mistake::new(source, (case.me(), answer), case.takeaway_after(index), reduced_motion)
+    Mistake::new(source, (case.learner_node(), answer), case.takeaway_for_wrong_answer(index), reduced_motion)
 }
 
 /// The time until the next tick is needed.
-pub fn wake_in(practice: &Practice) -> Option<Duration> {
-    let is_searching =
-        matches!(practice.phase, Phase::FindingConsequence(_) | Phase::Simulating(_) | Phase::FindingCase(_));
-    if is_searching || practice.is_animating() || !practice.confirms_for.is_zero() {
-        Some(FRAME)
+pub fn time_to_next_tick(practice: &Practice) -> Option<Duration> {
+    let is_searching = matches!(
+        practice.phase,
+        Phase::FindingConsequence(_) | Phase::RunningNightShift(_) | Phase::FindingCase(_)
+    );
+    if is_searching || practice.is_animating() || !practice.confirm_time_left.is_zero() {
+        Some(FRAME_INTERVAL)
     } else {
         None
     }

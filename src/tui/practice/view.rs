@@ -1,7 +1,7 @@
 //! Practice: the round tracker and the node table above the question, or the animation of an answer's consequences.
 //!
-//! A question is about the state of a cluster, its [`Givens`]. The *tracker* shows how far an election or a write has
-//! come there, and the table has a row for each node. After a harmful answer, an animation on the *board*, a small
+//! A question is about the state of a cluster, its [`GivenState`]. The *tracker* shows how far an election or a write
+//! has come there, and the table has a row for each node. After a harmful answer, an animation on the *board*, a small
 //! picture of the cluster, shows what goes wrong.
 
 use super::{Mistake, Phase, Practice, PracticeMode};
@@ -9,7 +9,7 @@ use crate::diagram::board::sizes::BoardSizes;
 use crate::diagram::contents::Card;
 use crate::i18n::MessageCatalog;
 use crate::teaching::lesson::sheet::{Compactness, SheetItem, SheetRow, TextRole, lay_out};
-use crate::teaching::practice::{Givens, SABOTAGE_CASES};
+use crate::teaching::practice::{GivenState, SABOTAGE_CASES};
 use crate::tui::widgets::board::{self, Scene};
 use crate::tui::widgets::paint::{Painter, below, position_text, to_area};
 use crate::tui::widgets::{sheet, tracker};
@@ -61,29 +61,29 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, practice: &Practice) {
 /// The tracker, the table and the question, from top to bottom. Without room for the table, its rows become text.
 fn draw_question(painter: &mut Painter<'_>, area: Rect, practice: &Practice) {
     let catalog = painter.catalog;
-    let question = practice.case();
-    let givens = question.givens();
-    let learners_node = question.case().map(|case| case.me());
+    let question = practice.current_question();
+    let given_state = question.given_state();
+    let learners_node = question.case().map(|case| case.learner_node());
 
     let columns = area.width.saturating_sub(2).min(MAX_WIDTH);
     let x = (area.width - columns) / 2;
     let area = below(area, u16::from(area.height >= TALL));
     // The table starts one column earlier, for its selection mark, and may reach further right than the text.
     let table_area = Rect { x: x.saturating_sub(1), width: area.width - x, ..area };
-    let table = Table::fitting(painter, &givens, learners_node, table_area.width);
+    let table = Table::fitting(painter, &given_state, learners_node, table_area.width);
     let table = table.filter(|table| table.height() + MIN_TEXT_ROWS <= area.height);
     let table_rows = table.as_ref().map_or(0, Table::height);
 
     let mut items = Vec::new();
     if table.is_none() {
         items.extend(
-            givens.lines(catalog).into_iter().map(|line| SheetItem::plain(TextRole::Explanation, line)),
+            given_state.lines(catalog).into_iter().map(|line| SheetItem::plain(TextRole::Explanation, line)),
         );
     }
-    items.extend(question_items(painter, practice, &givens));
+    items.extend(question_items(painter, practice, &given_state));
 
     let question_rows = lay_out(&items, columns.into(), Compactness::NoEmptyRows, 0).len() as u16;
-    let rounds = givens.round.as_slice();
+    let rounds = given_state.round.as_slice();
     let used = table_rows + question_rows;
     let has_tracker = !rounds.is_empty() && used < area.height;
 
@@ -105,15 +105,15 @@ fn draw_question(painter: &mut Painter<'_>, area: Rect, practice: &Practice) {
 }
 
 /// The legend of the table, the message that has arrived, and the question with its options.
-fn question_items(painter: &Painter<'_>, practice: &Practice, givens: &Givens) -> Vec<SheetItem> {
+fn question_items(painter: &Painter<'_>, practice: &Practice, given_state: &GivenState) -> Vec<SheetItem> {
     let catalog = painter.catalog;
     let mut items = Vec::new();
 
-    let legend = givens.legend(painter.theme.glyphs.yes, catalog);
+    let legend = given_state.legend(painter.theme.glyphs.yes, catalog);
     if !legend.is_empty() {
-        items.push(SheetItem::plain(TextRole::Earlier, legend));
+        items.push(SheetItem::plain(TextRole::EarlierText, legend));
     }
-    if let Some(message) = practice.case().message_text() {
+    if let Some(message) = practice.current_question().message_text() {
         items.push(SheetItem::plain(TextRole::Important, catalog.format(&message)));
     }
     items.extend(practice.question(catalog));
@@ -181,9 +181,9 @@ pub struct Heading {
 
 pub fn heading(practice: &Practice, catalog: &MessageCatalog) -> Heading {
     let game = catalog.get(match &practice.mode {
-        PracticeMode::Round(_) if practice.is_test => "home.test",
+        PracticeMode::Round(_) if practice.is_placement_test => "home.test",
         PracticeMode::Round(_) => "round.title",
-        PracticeMode::Night(_) => "night.title",
+        PracticeMode::NightShift(_) => "night.title",
         PracticeMode::Sabotage(_) => "saboteur.title",
     });
 
@@ -193,7 +193,7 @@ pub fn heading(practice: &Practice, catalog: &MessageCatalog) -> Heading {
         (Phase::FindingCase(_), _) => catalog.get("round.draws").into(),
         (Phase::FindingConsequence(_), _) => catalog.get("round.looks").into(),
         (_, Some(other)) => catalog.fill("round.other", &[("who", catalog.format(&other.intro()).into())]),
-        _ => catalog.format(&practice.case().intro()),
+        _ => catalog.format(&practice.current_question().intro()),
     };
 
     Heading { game: game.into(), situation, position: position(practice, catalog) }
@@ -204,14 +204,14 @@ fn position(practice: &Practice, catalog: &MessageCatalog) -> String {
     let upcoming = usize::from(practice.is_finding_case());
     match &practice.mode {
         PracticeMode::Round(round) => {
-            let number = (round.question_number() + upcoming).min(round.length());
-            position_text(number, round.length(), catalog)
+            let number = (round.question_number() + upcoming).min(round.question_count());
+            position_text(number, round.question_count(), catalog)
         }
-        PracticeMode::Night(night) => {
-            let number = night.survived() + usize::from(!practice.is_over());
+        PracticeMode::NightShift(night) => {
+            let number = night.answered_count() + usize::from(!practice.is_over());
             catalog.fill("night.place", &[("count", number.into())])
         }
-        PracticeMode::Sabotage(game) => position_text(game.number() + upcoming, SABOTAGE_CASES, catalog),
+        PracticeMode::Sabotage(game) => position_text(game.case_number() + upcoming, SABOTAGE_CASES, catalog),
     }
 }
 
@@ -266,13 +266,13 @@ pub fn draw_picture(painter: &mut Painter<'_>, area: Rect, practice: &Practice) 
         return draw_animation(painter, area, mistake);
     }
 
-    let question = practice.case();
-    let givens = question.givens();
-    let learners_node = question.case().map(|case| case.me());
-    let table = Table::fitting(painter, &givens, learners_node, area.width)
+    let question = practice.current_question();
+    let given_state = question.given_state();
+    let learners_node = question.case().map(|case| case.learner_node());
+    let table = Table::fitting(painter, &given_state, learners_node, area.width)
         .filter(|table| table.height() <= area.height);
 
-    let rounds = givens.round.as_slice();
+    let rounds = given_state.round.as_slice();
     let free = area.height - table.as_ref().map_or(0, Table::height);
     let tracker_rows = free.min(rounds.len() as u16);
     tracker::draw(painter, Rect { height: tracker_rows, ..area }, rounds);
@@ -284,12 +284,13 @@ pub fn draw_picture(painter: &mut Painter<'_>, area: Rect, practice: &Practice) 
 /// The animation. The learner's node is selected.
 fn draw_animation(painter: &mut Painter<'_>, area: Rect, mistake: &Mistake) {
     let playback = &mistake.playback;
-    let sizes = BoardSizes::new(mistake.has_table, playback.diagrams(), &mistake.overviews, painter.catalog);
+    let sizes =
+        BoardSizes::new(mistake.has_table, playback.diagrams(), &mistake.board_states, painter.catalog);
 
     let layout = sizes.layout(to_area(area));
 
-    let scene = Scene { node: Some(mistake.node), ..Scene::of_playback(playback) };
-    if let Some(overview) = mistake.overviews.get(playback.steps_done()) {
+    let scene = Scene { selected_node: Some(mistake.learner_node), ..Scene::of_playback(playback) };
+    if let Some(overview) = mistake.board_states.get(playback.steps_done()) {
         board::draw(painter, &layout, &scene, overview);
     }
 }

@@ -24,20 +24,20 @@ const MODIFIER_CODES: [(Modifier, u8); 6] = [
 
 /// The backgrounds that a terminal has.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Backgrounds {
+pub(super) enum BackgroundSupport {
     Sixteen,
     LinuxConsole,
 }
 
-impl Backgrounds {
-    pub fn of_terminal() -> Backgrounds {
+impl BackgroundSupport {
+    pub fn of_terminal() -> BackgroundSupport {
         let is_console = std::env::var("TERM").is_ok_and(|term| term.starts_with("linux"));
-        if is_console { Backgrounds::LinuxConsole } else { Backgrounds::Sixteen }
+        if is_console { BackgroundSupport::LinuxConsole } else { BackgroundSupport::Sixteen }
     }
 
     /// The colors of the text and of the background for a cell.
     fn colors(self, cell: &Cell) -> (Color, Color) {
-        if self == Backgrounds::Sixteen {
+        if self == BackgroundSupport::Sixteen {
             return (cell.fg, cell.bg);
         }
         // Each has the text that is more readable on it, in the console's palette.
@@ -59,7 +59,7 @@ impl Backgrounds {
 pub(super) fn write_cells(
     out: &mut Vec<u8>,
     cells: &[(u16, u16, &Cell)],
-    backgrounds: Backgrounds,
+    backgrounds: BackgroundSupport,
 ) -> io::Result<()> {
     let mut next_position = None;
     let mut style = None;
@@ -79,7 +79,7 @@ pub(super) fn write_cells(
     write_style(out, &Cell::EMPTY, backgrounds)
 }
 
-fn write_style(out: &mut Vec<u8>, cell: &Cell, backgrounds: Backgrounds) -> io::Result<()> {
+fn write_style(out: &mut Vec<u8>, cell: &Cell, backgrounds: BackgroundSupport) -> io::Result<()> {
     let (foreground, background) = backgrounds.colors(cell);
     // These terminals show bold as a brighter color, which turns black into gray.
     let modifiers = if foreground == Color::Black { cell.modifier - Modifier::BOLD } else { cell.modifier };

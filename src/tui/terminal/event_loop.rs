@@ -5,7 +5,7 @@
 
 use super::incoming::{BACKGROUND_QUERY, Incoming, Reader};
 use super::{SIGNAL_WAIT, Screen, follow_panic, is_closed};
-use crate::tui::app::{Flow, State, update, view};
+use crate::tui::app::{LoopRequest, State, update, view};
 use crate::tui::lesson::reload;
 use crate::tui::theme;
 use crossterm::event::{Event, KeyCode, KeyEvent, KeyModifiers};
@@ -23,7 +23,7 @@ const REDRAW_KEY: KeyEvent = KeyEvent::new(KeyCode::Char('l'), KeyModifiers::CON
 
 /// Why [`run`] returned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Ended {
+pub enum ExitReason {
     /// The user quit.
     Quit,
     /// The process received the signal with this number.
@@ -45,12 +45,16 @@ enum FrameCause {
 /// # Errors
 ///
 /// Returns an error if the terminal cannot be read or written.
-pub fn run(state: &mut State, mouse: bool) -> io::Result<Ended> {
+pub fn run(state: &mut State, mouse: bool) -> io::Result<ExitReason> {
     run_until(state, mouse, &|| false)
 }
 
 /// Like [`run`], but also quits soon after `should_quit` returns true.
-pub(crate) fn run_until(state: &mut State, mouse: bool, should_quit: &dyn Fn() -> bool) -> io::Result<Ended> {
+pub(crate) fn run_until(
+    state: &mut State,
+    mouse: bool,
+    should_quit: &dyn Fn() -> bool,
+) -> io::Result<ExitReason> {
     let mut screen = Screen::open(mouse)?;
     screen.depth = state.theme.depth;
     state.is_mouse_on = mouse;
@@ -59,7 +63,7 @@ pub(crate) fn run_until(state: &mut State, mouse: bool, should_quit: &dyn Fn() -
     result.or_else(|error| {
         // A closing terminal first rejects output, and then sends a signal.
         std::thread::sleep(SIGNAL_WAIT);
-        screen.signal().or(is_closed().then_some(HANGUP)).map(Ended::Signal).ok_or(error)
+        screen.termination_signal().or(is_closed().then_some(HANGUP)).map(ExitReason::Signal).ok_or(error)
     })
 }
 
@@ -76,7 +80,11 @@ fn query_terminal(state: &State, screen: &mut Screen) -> io::Result<Reader> {
 }
 
 /// Draws, sleeps until there is input or a tick is due, and updates the state, until something ends the program.
-fn event_loop(state: &mut State, screen: &mut Screen, should_quit: &dyn Fn() -> bool) -> io::Result<Ended> {
+fn event_loop(
+    state: &mut State,
+    screen: &mut Screen,
+    should_quit: &dyn Fn() -> bool,
+) -> io::Result<ExitReason> {
     let mut reader = query_terminal(state, screen)?;
     let mut last_tick = Instant::now();
     let mut must_redraw = true;
@@ -85,11 +93,11 @@ fn event_loop(state: &mut State, screen: &mut Screen, should_quit: &dyn Fn() -> 
     loop {
         // If another thread has panicked, this call unwinds. Otherwise it returns a lock, which is not needed here.
         drop(follow_panic());
-        if let Some(signal) = screen.signal() {
-            return Ok(Ended::Signal(signal));
+        if let Some(signal) = screen.termination_signal() {
+            return Ok(ExitReason::Signal(signal));
         }
         if should_quit() {
-            return Ok(Ended::Quit);
+            return Ok(ExitReason::Quit);
         }
 
         must_redraw |= screen.handle_job_control()?;
@@ -103,12 +111,12 @@ fn event_loop(state: &mut State, screen: &mut Screen, should_quit: &dyn Fn() -> 
 
         // Sleep until there is input or the next tick is due.
         reader.reports_motion = state.hit_map.has_menu();
-        let tick_interval = update::wake_in(state);
+        let tick_interval = update::time_to_next_tick(state);
         if let Some(first) = reader.next(sleep_time(tick_interval, last_tick))? {
             tick(state, &mut last_tick);
             must_redraw = true;
             if let Some(ended) = process_waiting(state, screen, &mut reader, first)? {
-                reader.discard_answers();
+                reader.discard_query_replies();
                 return Ok(ended);
             }
         } else if tick_interval.is_none_or(|interval| last_tick.elapsed() >= interval) {
@@ -131,7 +139,7 @@ fn process_waiting(
     screen: &mut Screen,
     reader: &mut Reader,
     first: Incoming,
-) -> io::Result<Option<Ended>> {
+) -> io::Result<Option<ExitReason>> {
     let start = Instant::now();
     let mut next = Some(first);
 
@@ -142,16 +150,16 @@ fn process_waiting(
                     return Ok(Some(ended));
                 }
             }
-            Incoming::Background(color) => {
+            Incoming::BackgroundColor(color) => {
                 if state.detects_theme {
                     state.theme = state.theme.for_background(color);
                 }
             }
-            Incoming::Answers => {
+            Incoming::AnswersQueries => {
                 if screen.has_wide_glyphs()? {
                     state.theme.glyphs = &theme::ASCII;
                 }
-                reader.cursor_was_read();
+                reader.note_cursor_reported();
             }
         }
 
@@ -168,7 +176,7 @@ fn tick(state: &mut State, last_tick: &mut Instant) -> bool {
 }
 
 /// Handles an event, and does what the state then asks of the terminal. Returns why the loop ends, if it does.
-fn process_input(state: &mut State, screen: &mut Screen, event: &Event) -> io::Result<Option<Ended>> {
+fn process_input(state: &mut State, screen: &mut Screen, event: &Event) -> io::Result<Option<ExitReason>> {
     // The terminal may have lost its contents, even if it has its old size again.
     let asks_for_redraw = matches!(event, Event::Key(key) if *key == REDRAW_KEY);
     if asks_for_redraw || matches!(event, Event::Resize(..)) {
@@ -179,11 +187,11 @@ fn process_input(state: &mut State, screen: &mut Screen, event: &Event) -> io::R
     }
     screen.set_mouse(state.is_mouse_on)?;
 
-    match std::mem::take(&mut state.flow) {
-        Flow::Continue | Flow::ChooseFile | Flow::Share => {}
-        Flow::Quit => return Ok(Some(Ended::Quit)),
-        Flow::Suspend => screen.suspend()?,
-        Flow::Copy(sequence) => screen.write_raw(sequence.as_bytes())?,
+    match std::mem::take(&mut state.loop_request) {
+        LoopRequest::Continue | LoopRequest::ChooseFile | LoopRequest::ShareLink => {}
+        LoopRequest::Quit => return Ok(Some(ExitReason::Quit)),
+        LoopRequest::Suspend => screen.suspend()?,
+        LoopRequest::CopyToClipboard(sequence) => screen.write_raw(sequence.as_bytes())?,
     }
     Ok(None)
 }
@@ -193,7 +201,7 @@ fn draw(state: &mut State, screen: &mut Screen, cause: FrameCause) -> io::Result
     let is_animating = cause == FrameCause::Animation;
     screen.draw(is_animating, |buffer| {
         view::render(state, buffer);
-        state.hit_map.cursor
+        state.hit_map.text_cursor
     })
 }
 
@@ -210,7 +218,7 @@ fn handle(state: &mut State, event: &Event) {
         // Text is wrapped again, so its rows change.
         Event::Resize(..) => {
             if let Some(screen) = state.screens.lesson_mut() {
-                screen.scroll = 0;
+                screen.text_page = 0;
             }
         }
         _ => {}

@@ -39,9 +39,9 @@ pub(crate) enum Incoming {
     /// Input that can change the screen.
     Input(Event),
     /// The color of the terminal's background.
-    Background(Color),
+    BackgroundColor(Color),
     /// The terminal answers queries, so asking for its cursor will not block.
-    Answers,
+    AnswersQueries,
 }
 
 /// The source of everything [`Incoming`]. Create it when the queries have been written.
@@ -88,7 +88,7 @@ impl Reader {
             let is_input = matches!(self.ready.front(), Some(Incoming::Input(_)));
             if byte_count >= SHORTEST_ANSWER && !is_input {
                 self.expects_cursor = false;
-                self.ready.push_back(Incoming::Answers);
+                self.ready.push_back(Incoming::AnswersQueries);
             }
         } else {
             self.read(timeout)?;
@@ -104,12 +104,12 @@ impl Reader {
     }
 
     /// Notes that the cursor has been reported. Reading it asks once more, and that answer takes about as long again.
-    pub(crate) fn cursor_was_read(&mut self) {
+    pub(crate) fn note_cursor_reported(&mut self) {
         self.answers_due = Instant::now() + self.asked_at.elapsed();
     }
 
     /// Reads the answers that are still due, which the shell would otherwise take for typed text.
-    pub(crate) fn discard_answers(&mut self) {
+    pub(crate) fn discard_query_replies(&mut self) {
         let start = Instant::now();
         while self.are_answers_due() && start.elapsed() < QUIT_WAIT {
             if self.next(MAX_WAIT_FOR_BYTES).is_err() {
@@ -175,7 +175,7 @@ impl Reader {
         let ends_answer = key == alt('\\') || key == KeyEvent::new(KeyCode::Char('g'), KeyModifiers::CONTROL);
         if ends_answer && let Some(text) = answer_text(&self.held) {
             self.held.clear();
-            self.ready.extend(parse_color(&text).map(Incoming::Background));
+            self.ready.extend(parse_color(&text).map(Incoming::BackgroundColor));
             return;
         }
 

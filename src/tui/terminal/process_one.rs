@@ -25,7 +25,7 @@ pub(crate) fn end_on_signals() {
 }
 
 /// Leaves these signals to a command that handles them itself.
-pub(crate) fn hand_over(signals: &[i32]) {
+pub(crate) fn release_signals(signals: &[i32]) {
     for (_, ends) in ENDING.iter().filter(|(signal, _)| signals.contains(signal)) {
         ends.store(false, Ordering::SeqCst);
     }

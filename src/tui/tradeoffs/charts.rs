@@ -74,14 +74,14 @@ impl<'a> Charts<'a> {
     }
 
     /// The bars of a design. Its name is in the row above them.
-    pub fn bars(&self, design: usize) -> Rect {
+    pub fn bars_area(&self, design: usize) -> Rect {
         let y = self.area.y + self.label_rows + design as u16 * (1 + self.bar_rows + self.label_rows) + 1;
         Rect::new(self.area.x + AXIS_COLUMNS, y, self.columns, self.bar_rows)
     }
 
     /// The last row.
     pub fn axis_y(&self) -> u16 {
-        self.bars(1).bottom() + self.label_rows
+        self.bars_area(1).bottom() + self.label_rows
     }
 
     /// The slots that a column of the bars shows. A narrow chart has several in a column, and a wide one repeats them.
@@ -92,7 +92,7 @@ impl<'a> Charts<'a> {
 
     fn x_of(&self, time_ms: u64) -> u16 {
         let column = (0..self.columns).find(|column| self.slots(*column).contains(&(time_ms / SLOT_MS)));
-        self.bars(0).x + column.unwrap_or(self.columns)
+        self.bars_area(0).x + column.unwrap_or(self.columns)
     }
 
     /// The requests in each column, as far as the chart has grown.
@@ -129,12 +129,12 @@ impl<'a> Charts<'a> {
     /// Draws the name and the vertical axis, and makes each column clickable.
     fn draw_frame(&self, painter: &mut Painter<'_>, design: usize, name: &str) {
         let theme = painter.theme;
-        let bars = self.bars(design);
+        let bars = self.bars_area(design);
         let mark = if design == self.screen.design { theme.glyphs.selected } else { " " };
         let name = cut(&format!("{mark} {name}"), self.area.width.into(), theme.glyphs.more);
         painter.put(self.area, (self.area.x, bars.y - 1), &name, design_style(theme, design).bold());
 
-        let subject_key = match self.screen.experiment.subject() {
+        let subject_key = match self.screen.experiment.measured_request_kind() {
             Kind::Write => "tradeoffs.axis-write",
             Kind::Read => "tradeoffs.axis-read",
         };
@@ -151,12 +151,15 @@ impl<'a> Charts<'a> {
             painter.put(self.area, (bars.x - 1, bars.y + row), theme.glyphs.pass, theme.faint);
         }
 
-        let point = |slot| Some(UiCommand::Tradeoff(Command::Point { design, slot }));
+        let point = |time_slot| Some(UiCommand::Tradeoff(Command::MoveCursor { design, time_slot }));
         let whole = Rect { y: bars.y - 1, height: 1 + bars.height + self.label_rows, ..self.area }
             .intersection(self.area);
-        painter.click(whole, point(self.screen.cursor));
+        painter.register_click(whole, point(self.screen.cursor));
         for column in 0..self.columns {
-            painter.click(Rect { x: bars.x + column, width: 1, ..whole }, point(self.slots(column).start));
+            painter.register_click(
+                Rect { x: bars.x + column, width: 1, ..whole },
+                point(self.slots(column).start),
+            );
         }
     }
 
@@ -179,14 +182,14 @@ impl<'a> Charts<'a> {
             .style(if self.screen.are_records_current { design_style(theme, design) } else { theme.dim })
             .absent_value_symbol(unanswered_shade(theme))
             .absent_value_style(theme.dim)
-            .render(self.bars(design).intersection(self.area), painter.buffer);
+            .render(self.bars_area(design).intersection(self.area), painter.buffer);
     }
 
     fn draw_cursor(&self, painter: &mut Painter<'_>, design: usize) {
         let theme = painter.theme;
         let is_selected = design == self.screen.design;
         let line = if theme.glyphs.is_unicode { "┊" } else { ":" };
-        let column = Rect { x: self.x_of(self.screen.cursor_ms()), width: 1, ..self.bars(design) };
+        let column = Rect { x: self.x_of(self.screen.cursor_ms()), width: 1, ..self.bars_area(design) };
 
         for position in column.intersection(self.area).positions() {
             let cell = &mut painter.buffer[position];

@@ -5,7 +5,7 @@ use super::{SLOT_MS, Tradeoffs};
 use crate::experiments::tradeoffs::FaultAction;
 use crate::i18n::MessageCatalog;
 use crate::tui::action::{Binding, UiCommand, bind};
-use crate::tui::list::{step_of, step_wrapping};
+use crate::tui::list::{selection_delta, step_wrapping};
 use crate::tui::terminal::KeyCode;
 
 const SLOTS_PER_SECOND: u64 = 1000 / SLOT_MS;
@@ -16,27 +16,31 @@ pub(crate) fn binding(screen: &Tradeoffs, code: KeyCode, catalog: &MessageCatalo
     }
 
     let Tradeoffs { design, cursor, .. } = *screen;
-    let go_to = |slot| Command::Point { design, slot };
+    let go_to = |time_slot| Command::MoveCursor { design, time_slot };
     let (label, command) = match code {
         KeyCode::Left => ("tradeoffs.key-time", go_to(cursor.saturating_sub(1))),
         KeyCode::Right => ("tradeoffs.key-time", go_to(cursor + 1)),
         KeyCode::PageUp => ("tradeoffs.key-second", go_to(cursor.saturating_sub(SLOTS_PER_SECOND))),
         KeyCode::PageDown => ("tradeoffs.key-second", go_to(cursor + SLOTS_PER_SECOND)),
         KeyCode::Up | KeyCode::Down => {
-            ("tradeoffs.key-design", Command::Point { design: 1 - design, slot: cursor })
+            ("tradeoffs.key-design", Command::MoveCursor { design: 1 - design, time_slot: cursor })
         }
         KeyCode::Char('k') => ("tradeoffs.key-kill", screen.choose_target(FaultAction::Kill)),
         KeyCode::Char('r') => ("tradeoffs.key-restart", screen.choose_target(FaultAction::Restart)),
-        KeyCode::Char('x') => ("tradeoffs.key-network", Command::Menu(MenuKind::Network, 0)),
+        KeyCode::Char('x') => {
+            ("tradeoffs.key-network", Command::ShowMenu { kind: MenuKind::NetworkFaults, selected: 0 })
+        }
         KeyCode::Char('d') => ("tradeoffs.key-remove", screen.choose_removal()?),
-        KeyCode::Char('o') => ("tradeoffs.key-options", Command::Menu(MenuKind::Settings, 0)),
+        KeyCode::Char('o') => {
+            ("tradeoffs.key-options", Command::ShowMenu { kind: MenuKind::Settings, selected: 0 })
+        }
         KeyCode::Char('u') if !screen.undo.is_empty() => ("tradeoffs.key-undo", Command::Undo),
         KeyCode::Char('R') if screen.is_changed() => {
-            ("tradeoffs.key-reset", Command::Change(Box::new(screen.question.experiment())))
+            ("tradeoffs.key-reset", Command::SetExperiment(Box::new(screen.question.experiment())))
         }
-        KeyCode::Enter | KeyCode::Tab => return bind("tradeoffs.key-lab", UiCommand::Lab),
+        KeyCode::Enter | KeyCode::Tab => return bind("tradeoffs.key-lab", UiCommand::OpenLab),
         KeyCode::Char(' ') => return bind("tradeoffs.key-page", UiCommand::ScrollDown),
-        KeyCode::Char('l') => return bind("tradeoffs.key-lesson", UiCommand::Open),
+        KeyCode::Char('l') => return bind("tradeoffs.key-lesson", UiCommand::OpenSelected),
         KeyCode::Esc => return bind("tradeoffs.key-leave", UiCommand::Close),
         _ => return None,
     };
@@ -45,7 +49,8 @@ pub(crate) fn binding(screen: &Tradeoffs, code: KeyCode, catalog: &MessageCatalo
 
 fn in_menu(screen: &Tradeoffs, kind: MenuKind, code: KeyCode, catalog: &MessageCatalog) -> Option<Binding> {
     let menu = screen.open_menu(catalog)?;
-    let move_by = |by| Command::Menu(kind, step_wrapping(menu.selected, by, menu.entries.len()));
+    let move_by =
+        |by| Command::ShowMenu { kind, selected: step_wrapping(menu.selected, by, menu.entries.len()) };
     let command_at = |index: usize| menu.entries.get(index).map(|entry| entry.command.clone());
 
     let (label, command) = match code {
@@ -57,7 +62,7 @@ fn in_menu(screen: &Tradeoffs, kind: MenuKind, code: KeyCode, catalog: &MessageC
             Some(command) => ("keys.return", command),
             None => return bind("keys.close", UiCommand::Close),
         },
-        _ => ("keys.choose", move_by(step_of(code)?)),
+        _ => ("keys.choose", move_by(selection_delta(code)?)),
     };
     bind(label, UiCommand::Tradeoff(command))
 }

@@ -32,7 +32,7 @@ impl Menu {
 pub(super) struct Entry {
     pub label: String,
     /// A value at the right.
-    pub aside: String,
+    pub right_text: String,
     /// What the entry means, where its label is only a name.
     pub note: String,
     pub command: Command,
@@ -40,7 +40,7 @@ pub(super) struct Entry {
 
 impl Entry {
     fn new(label: impl Into<String>, command: Command) -> Entry {
-        Entry { label: label.into(), aside: String::new(), note: String::new(), command }
+        Entry { label: label.into(), right_text: String::new(), note: String::new(), command }
     }
 }
 
@@ -57,7 +57,7 @@ impl Tradeoffs {
         let at_cursor = |key| catalog.format(&UiText::plain(key).with("time", seconds(self.cursor_ms())));
 
         let (title, entries) = match kind {
-            MenuKind::Targets(action) => {
+            MenuKind::FaultTargets(action) => {
                 let key = match action {
                     FaultAction::Kill => "tradeoffs.menu-kill",
                     FaultAction::Restart => "tradeoffs.menu-restart",
@@ -67,14 +67,18 @@ impl Tradeoffs {
                 };
                 (at_cursor(key), self.target_entries(action, catalog))
             }
-            MenuKind::Network => (at_cursor("tradeoffs.menu-network"), self.network_entries(catalog)),
-            MenuKind::Split(side) => (at_cursor("tradeoffs.menu-isolate"), self.split_entries(side, catalog)),
-            MenuKind::Remove => (catalog.get("tradeoffs.menu-remove").into(), self.removal_entries(catalog)),
+            MenuKind::NetworkFaults => (at_cursor("tradeoffs.menu-network"), self.network_entries(catalog)),
+            MenuKind::PartitionSide(side) => {
+                (at_cursor("tradeoffs.menu-isolate"), self.split_entries(side, catalog))
+            }
+            MenuKind::RemoveFault => {
+                (catalog.get("tradeoffs.menu-remove").into(), self.removal_entries(catalog))
+            }
             MenuKind::Settings => {
                 let names = self.question.design_names(&self.experiment, catalog);
                 (names[self.design].clone(), self.setting_entries(catalog))
             }
-            MenuKind::Values(index) => {
+            MenuKind::SettingValues { setting: index } => {
                 let setting = *self.selected_design().settings().get(index)?;
                 (setting_name(setting, catalog).into(), self.value_entries(setting, catalog))
             }
@@ -90,29 +94,32 @@ impl Tradeoffs {
     /// Opens the menu that leads to this one, at the entry that does. `None` if a key leads there.
     pub(super) fn return_from_submenu(&self, submenu: MenuKind, catalog: &MessageCatalog) -> Option<Command> {
         // A partition begins without any node.
-        let submenu =
-            if let MenuKind::Split(_) = submenu { MenuKind::Split(NodeSet::default()) } else { submenu };
-        let opens_it = |entry: &Entry| matches!(entry.command, Command::Menu(kind, _) if kind == submenu);
+        let submenu = if let MenuKind::PartitionSide(_) = submenu {
+            MenuKind::PartitionSide(NodeSet::default())
+        } else {
+            submenu
+        };
+        let opens_it = |entry: &Entry| matches!(entry.command, Command::ShowMenu { kind, selected: _ } if kind == submenu);
 
         let parents = [
-            (MenuKind::Network, self.network_entries(catalog)),
+            (MenuKind::NetworkFaults, self.network_entries(catalog)),
             (MenuKind::Settings, self.setting_entries(catalog)),
         ];
-        parents
-            .into_iter()
-            .find_map(|(kind, entries)| Some(Command::Menu(kind, entries.iter().position(opens_it)?)))
+        parents.into_iter().find_map(|(kind, entries)| {
+            Some(Command::ShowMenu { kind, selected: entries.iter().position(opens_it)? })
+        })
     }
 
     /// Opens the menu of a fault's targets. The nodes come first, for their digits, and the entry after them is selected.
     pub(super) fn choose_target(&self, action: FaultAction) -> Command {
-        Command::Menu(MenuKind::Targets(action), self.nodes().count())
+        Command::ShowMenu { kind: MenuKind::FaultTargets(action), selected: self.nodes().count() }
     }
 
     /// Opens the list of faults at the one that is nearest to the cursor, if there are any.
     pub(super) fn choose_removal(&self) -> Option<Command> {
         let faults = self.experiment.faults.iter().enumerate();
         let (nearest, _) = faults.min_by_key(|(_, fault)| fault.at.abs_diff(self.cursor_ms()))?;
-        Some(Command::Menu(MenuKind::Remove, nearest))
+        Some(Command::ShowMenu { kind: MenuKind::RemoveFault, selected: nearest })
     }
 
     fn selected_design(&self) -> &Design {
@@ -135,7 +142,7 @@ impl Tradeoffs {
     fn change(&self, edit: impl FnOnce(&mut Experiment)) -> Command {
         let mut changed = self.experiment.clone();
         edit(&mut changed);
-        Command::Change(Box::new(changed))
+        Command::SetExperiment(Box::new(changed))
     }
 
     fn add_fault(&self, action: FaultAction, target: Target) -> Command {
@@ -173,7 +180,10 @@ impl Tradeoffs {
                 .with("name", site.name(catalog))
                 .with("old", fault.target.name(catalog));
             let command = self.change(|changed| changed.faults[index].target = site);
-            Entry { aside: format!("{} s", seconds(fault.at)), ..Entry::new(catalog.format(&label), command) }
+            Entry {
+                right_text: format!("{} s", seconds(fault.at)),
+                ..Entry::new(catalog.format(&label), command)
+            }
         };
         self.sites().filter(|site| *site != fault.target).map(entry).collect()
     }
@@ -184,8 +194,11 @@ impl Tradeoffs {
             Entry::new(catalog.get("tradeoffs.slow"), self.choose_target(FaultAction::Slow(low, high)));
         vec![
             Entry::new(catalog.get("tradeoffs.isolate"), self.choose_target(FaultAction::Cut)),
-            Entry::new(catalog.get("tradeoffs.split"), Command::Menu(MenuKind::Split(NodeSet::default()), 0)),
-            Entry { aside: format!("{low}–{high} ms"), ..slow },
+            Entry::new(
+                catalog.get("tradeoffs.split"),
+                Command::ShowMenu { kind: MenuKind::PartitionSide(NodeSet::default()), selected: 0 },
+            ),
+            Entry { right_text: format!("{low}–{high} ms"), ..slow },
             Entry::new(catalog.get("tradeoffs.heal"), self.add_fault(FaultAction::Heal, Target::All)),
         ]
     }
@@ -198,7 +211,7 @@ impl Tradeoffs {
                 if side.contains(node) { ('x', side.without(alone)) } else { (' ', side.union(alone)) };
             entries.push(Entry::new(
                 format!("[{mark}] {node}"),
-                Command::Menu(MenuKind::Split(toggled), node.index()),
+                Command::ShowMenu { kind: MenuKind::PartitionSide(toggled), selected: node.index() },
             ));
         }
         if !side.is_empty() {
@@ -215,7 +228,7 @@ impl Tradeoffs {
                 changed.faults.remove(index);
             });
             entries.push(Entry {
-                aside: format!("{} s", seconds(fault.at)),
+                right_text: format!("{} s", seconds(fault.at)),
                 ..Entry::new(self.fault_label(&[*fault], catalog), remove)
             });
         }
@@ -227,7 +240,8 @@ impl Tradeoffs {
         let mut entries = Vec::new();
         for (index, setting) in design.settings().into_iter().enumerate() {
             let value = design.get(setting);
-            let current = design.values(setting).iter().position(|offered| *offered == value).unwrap_or(0);
+            let current =
+                design.offered_values(setting).iter().position(|offered| *offered == value).unwrap_or(0);
             let note = match setting {
                 Setting::Option(option) if option.accepts_range => {
                     catalog.get("tradeoffs.about-timeouts").into()
@@ -236,16 +250,25 @@ impl Tradeoffs {
                 Setting::Sites => catalog.get("tradeoffs.about-sites").into(),
                 Setting::Nodes | Setting::ReadMode => value_note(setting, &value, catalog),
             };
-            let command = Command::Menu(MenuKind::Values(index), current);
-            entries.push(Entry { label: setting_name(setting, catalog).into(), aside: value, note, command });
+            let command =
+                Command::ShowMenu { kind: MenuKind::SettingValues { setting: index }, selected: current };
+            entries.push(Entry {
+                label: setting_name(setting, catalog).into(),
+                right_text: value,
+                note,
+                command,
+            });
         }
 
         let seed = self.experiment.seed;
         entries.push(Entry {
             label: catalog.get("tradeoffs.seed").into(),
-            aside: seed.to_string(),
+            right_text: seed.to_string(),
             note: catalog.get("tradeoffs.about-seed").into(),
-            command: Command::Menu(MenuKind::Seeds, seed.clamp(1, MAX_SEED) as usize - 1),
+            command: Command::ShowMenu {
+                kind: MenuKind::Seeds,
+                selected: seed.clamp(1, MAX_SEED) as usize - 1,
+            },
         });
         entries
     }
@@ -255,9 +278,9 @@ impl Tradeoffs {
             let mut changed = self.experiment.clone();
             changed.designs[self.design].set(setting, &value)?;
             let note = value_note(setting, &value, catalog);
-            Some(Entry { note, ..Entry::new(value, Command::Change(Box::new(changed))) })
+            Some(Entry { note, ..Entry::new(value, Command::SetExperiment(Box::new(changed))) })
         };
-        self.selected_design().values(setting).into_iter().filter_map(entry).collect()
+        self.selected_design().offered_values(setting).into_iter().filter_map(entry).collect()
     }
 }
 

@@ -8,7 +8,7 @@ use crate::util::text::distinct;
 
 pub(super) struct Paragraph {
     /// Its first words, which stand out.
-    pub lead: String,
+    pub lead_in: String,
     pub text: String,
     pub role: Role,
 }
@@ -24,25 +24,25 @@ pub(super) enum Role {
 
 impl Paragraph {
     fn new(role: Role, text: impl Into<String>) -> Paragraph {
-        Paragraph { lead: String::new(), text: text.into(), role }
+        Paragraph { lead_in: String::new(), text: text.into(), role }
     }
 
     /// The lead with the space that follows it. Chinese punctuation needs none.
-    pub fn spaced_lead(&self) -> String {
-        let space = if self.lead.ends_with(|last: char| last.is_ascii_graphic()) { " " } else { "" };
-        format!("{}{space}", self.lead)
+    pub fn lead_in_with_space(&self) -> String {
+        let space = if self.lead_in.ends_with(|last: char| last.is_ascii_graphic()) { " " } else { "" };
+        format!("{}{space}", self.lead_in)
     }
 
-    pub fn whole(&self) -> String {
-        self.spaced_lead() + &self.text
+    pub fn full_text(&self) -> String {
+        self.lead_in_with_space() + &self.text
     }
 }
 
 /// What happened to the selected design at the cursor.
 pub(super) fn at_cursor(screen: &Tradeoffs, catalog: &MessageCatalog) -> Option<Paragraph> {
     let moment = screen.at_cursor().filter(|_| screen.describes_cursor)?;
-    let lead = catalog.format(&UiText::plain("tradeoffs.at").with("time", seconds(screen.cursor_ms())));
-    Some(Paragraph { lead, text: moment.describe(catalog), role: Role::Design(screen.design) })
+    let lead_in = catalog.format(&UiText::plain("tradeoffs.at").with("time", seconds(screen.cursor_ms())));
+    Some(Paragraph { lead_in, text: moment.describe(catalog), role: Role::Design(screen.design) })
 }
 
 /// The conclusion. A changed experiment has its risks, its impossible faults and the limits of the model instead.
@@ -56,13 +56,13 @@ pub(super) fn summary(screen: &Tradeoffs, catalog: &MessageCatalog) -> Vec<Parag
     };
     if let Some(conclusion) = question.conclusion(experiment, records, catalog.language) {
         return vec![
-            Paragraph { lead: conclusion.headline, text: conclusion.explanation, role: Role::Plain },
+            Paragraph { lead_in: conclusion.headline, text: conclusion.explanation, role: Role::Plain },
             Paragraph::new(Role::Caveat, conclusion.caveat),
         ];
     }
 
     let mut warnings = Vec::new();
-    for fault in distinct(records.iter().flat_map(|record| &record.healing_cuts)) {
+    for fault in distinct(records.iter().flat_map(|record| &record.partitions_that_healed_links)) {
         let text = UiText::plain("tradeoffs.heals-earlier").with("name", fault.label(catalog));
         warnings.push(catalog.format(&text.with("time", seconds(fault.at))));
     }
@@ -73,7 +73,7 @@ pub(super) fn summary(screen: &Tradeoffs, catalog: &MessageCatalog) -> Vec<Parag
         if experiment.designs[index].times_out_within(experiment.slow_round_trip_ms()) {
             warnings.push(about_design("tradeoffs.risk-timeouts".into()));
         }
-        for (fault, reason) in &record.skipped {
+        for (fault, reason) in &record.skipped_faults {
             let skipped = UiText::plain("tradeoffs.skipped").with("name", fault.label(catalog));
             warnings.extend([about_design(skipped.with("time", seconds(fault.at))), catalog.format(reason)]);
         }
@@ -81,18 +81,18 @@ pub(super) fn summary(screen: &Tradeoffs, catalog: &MessageCatalog) -> Vec<Parag
 
     let lead = catalog.format(&UiText::plain("tradeoffs.changed").with("seed", experiment.seed));
     vec![
-        Paragraph { lead, text: catalog.join_sentences(warnings.into_iter()), role: Role::Warning },
-        Paragraph::new(Role::Caveat, experiment.limits(records, catalog)),
+        Paragraph { lead_in: lead, text: catalog.join_sentences(warnings.into_iter()), role: Role::Warning },
+        Paragraph::new(Role::Caveat, experiment.model_limitations(records, catalog)),
     ]
 }
 
 /// What can go wrong in a design, whether or not it did in this run.
 fn risk(design: &Design, figures: &Figures) -> Option<UiText> {
-    let critical_sites = design.sites().critical();
+    let critical_sites = design.sites().needed_for_majority();
     let key = if design.can_lose_writes() {
-        if figures.lost > 0 { "tradeoffs.risk-lost" } else { "tradeoffs.risk-lost-unseen" }
+        if figures.lost_writes > 0 { "tradeoffs.risk-lost" } else { "tradeoffs.risk-lost-unseen" }
     } else if design.can_read_stale() {
-        if figures.stale > 0 { "tradeoffs.risk-stale" } else { "tradeoffs.risk-stale-unseen" }
+        if figures.stale_reads > 0 { "tradeoffs.risk-stale" } else { "tradeoffs.risk-stale-unseen" }
     } else if design.read_mode() == Some(ReadMode::Lease) {
         "tradeoffs.risk-lease"
     } else if critical_sites.is_empty() {
@@ -116,7 +116,7 @@ pub(super) fn figures(screen: &Tradeoffs, catalog: &MessageCatalog) -> Vec<Parag
             .map(|figure| format!("{} {}", figure.label(figures, catalog), figure.value(figures)))
             .collect();
         let text = with_commas(parts, catalog);
-        paragraphs.push(Paragraph { lead: format!("{name} – "), text, role: Role::Design(design) });
+        paragraphs.push(Paragraph { lead_in: format!("{name} – "), text, role: Role::Design(design) });
     }
     paragraphs.push(Paragraph::new(Role::Caveat, catalog.format(&screen.experiment.workload())));
     paragraphs
@@ -130,7 +130,7 @@ pub(super) fn all(screen: &Tradeoffs, catalog: &MessageCatalog) -> impl Iterator
 pub(crate) fn screen_reader_lines(screen: &Tradeoffs, catalog: &MessageCatalog) -> Vec<String> {
     if let Some(menu) = screen.open_menu(catalog) {
         let entry = &menu.entries[menu.selected];
-        return vec![menu.title, format!("{} {}", entry.label, entry.aside), entry.note.clone()];
+        return vec![menu.title, format!("{} {}", entry.label, entry.right_text), entry.note.clone()];
     }
 
     let mut lines = vec![screen.question.title.get(catalog.language).to_string()];
@@ -138,6 +138,6 @@ pub(crate) fn screen_reader_lines(screen: &Tradeoffs, catalog: &MessageCatalog) 
         lines.push(format!("{} s: {}", seconds(fault.at), screen.fault_label(&[*fault], catalog)));
     }
     lines.push(screen.question.design_names(&screen.experiment, catalog)[screen.design].clone());
-    lines.extend(all(screen, catalog).map(|paragraph| paragraph.whole()));
+    lines.extend(all(screen, catalog).map(|paragraph| paragraph.full_text()));
     lines
 }

@@ -9,7 +9,7 @@ use crate::i18n::MessageCatalog;
 use crate::tui::action::UiCommand;
 use crate::tui::terminal::KeyCode;
 use crate::tui::widgets::paint::Painter;
-use crate::tui::widgets::touch::{Item, Look, Panel, Picture, ScreenKind};
+use crate::tui::widgets::touch::{Item, Look, Panel, PictureSize, ScreenKind};
 use ratatui::layout::Rect;
 
 pub(crate) fn panel(screen: &Tradeoffs, catalog: &MessageCatalog) -> Panel {
@@ -21,11 +21,11 @@ pub(crate) fn panel(screen: &Tradeoffs, catalog: &MessageCatalog) -> Panel {
     let button = |name, label, key| Item::button(name, catalog.get(label), command(KeyCode::Char(key)));
     let mut panel = Panel {
         screen: ScreenKind::Tradeoffs,
-        page: format!("{}/{}/{}/{}", screen.question.id, screen.design, screen.cursor, screen.undo.len()),
+        page_id: format!("{}/{}/{}/{}", screen.question.id, screen.design, screen.cursor, screen.undo.len()),
         title: screen.question.title.get(catalog.language).into(),
-        position: format!("{} s", seconds(screen.cursor_ms())),
+        progress_text: format!("{} s", seconds(screen.cursor_ms())),
         leave: Some(Item::button("leave", catalog.get("tradeoffs.key-leave"), [UiCommand::Close])),
-        picture: Picture::Half,
+        picture: PictureSize::Half,
         ..Panel::default()
     };
 
@@ -35,7 +35,7 @@ pub(crate) fn panel(screen: &Tradeoffs, catalog: &MessageCatalog) -> Panel {
             Role::Warning => Look::Warning,
             Role::Caveat => Look::Dim,
         };
-        Item::text(look, paragraph.whole())
+        Item::text(look, paragraph.full_text())
     }));
     panel.body.push(vec![
         button("remove", "tradeoffs.key-remove", 'd'),
@@ -56,20 +56,20 @@ pub(crate) fn panel(screen: &Tradeoffs, catalog: &MessageCatalog) -> Panel {
         vec![
             Item::button("earlier", catalog.get("tradeoffs.earlier"), command(KeyCode::Left)),
             Item::button("later", catalog.get("tradeoffs.later"), command(KeyCode::Right)),
-            Item::main(catalog.get("tradeoffs.key-lab"), [UiCommand::Lab]),
+            Item::main_button(catalog.get("tradeoffs.key-lab"), [UiCommand::OpenLab]),
         ],
     ];
     panel
 }
 
 fn menu_panel(screen: &Tradeoffs, menu: Menu, catalog: &MessageCatalog) -> Panel {
-    let page = format!("{}/{}", screen.question.id, menu.title);
-    let mut panel = Panel { page, title: menu.title, ..Panel::default() };
+    let page_id = format!("{}/{}", screen.question.id, menu.title);
+    let mut panel = Panel { page_id, title: menu.title, ..Panel::default() };
     for (index, entry) in menu.entries.into_iter().enumerate() {
         let choice =
             Item::choice(format!("option-{index}"), &entry.label, [UiCommand::Tradeoff(entry.command)]);
         panel.add([Item {
-            aside: entry.aside,
+            aside: entry.right_text,
             note: entry.note,
             selected: index == menu.selected,
             ..choice

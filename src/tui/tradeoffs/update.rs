@@ -16,7 +16,7 @@ use std::time::Duration;
 pub fn open(state: &mut State, question: &'static Question) {
     let mut screen = Tradeoffs::new(question);
     match state.settings.tradeoff(&question.id).map(|link| question.read_link(link)) {
-        Some(Ok(edited)) => screen.perform(Command::Change(Box::new(edited))),
+        Some(Ok(edited)) => screen.perform(Command::SetExperiment(Box::new(edited))),
         Some(Err(_)) => state.notice = Some("tradeoffs.edits-damaged".into()),
         None => {}
     }
@@ -32,7 +32,7 @@ pub(crate) fn open_link(
     let experiment = question.read_link(link)?;
     open(state, question);
     if let Some(screen) = state.screens.tradeoffs_mut() {
-        screen.perform(Command::Change(Box::new(experiment)));
+        screen.perform(Command::SetExperiment(Box::new(experiment)));
     }
     Ok(())
 }
@@ -52,11 +52,11 @@ pub(crate) fn perform(state: &mut State, command: UiCommand) {
     let catalog = state.catalog();
     let Some(screen) = state.screens.tradeoffs_mut() else { return };
     let was_growing = screen.growth.take().is_some();
-    screen.wants_lab = command == UiCommand::Lab;
+    screen.wants_lab = command == UiCommand::OpenLab;
 
     match command {
         UiCommand::Tradeoff(command) => perform_and_save(state, command),
-        UiCommand::Choose(index) => {
+        UiCommand::OpenIndex(index) => {
             if let Some(entry) =
                 screen.open_menu(catalog).and_then(|menu| menu.entries.into_iter().nth(index))
             {
@@ -66,8 +66,8 @@ pub(crate) fn perform(state: &mut State, command: UiCommand) {
         UiCommand::ScrollDown if was_growing => {}
         UiCommand::ScrollDown if state.hit_map.has_more_text() => screen.page += 1,
         UiCommand::ScrollDown => state.notice = Some("notice.all-shown".into()),
-        UiCommand::Lab => open_lab_if_ready(state),
-        UiCommand::Open => open_lesson(state),
+        UiCommand::OpenLab => open_lab_if_ready(state),
+        UiCommand::OpenSelected => open_lesson(state),
         UiCommand::Close if screen.menu.is_some() => screen.menu = None,
         UiCommand::Close => leave_tradeoffs(state),
         _ => {}
@@ -76,7 +76,7 @@ pub(crate) fn perform(state: &mut State, command: UiCommand) {
 
 fn perform_and_save(state: &mut State, command: Command) {
     let Some(screen) = state.screens.tradeoffs_mut() else { return };
-    let is_edit = matches!(command, Command::Change(_) | Command::Undo);
+    let is_edit = matches!(command, Command::SetExperiment(_) | Command::Undo);
     screen.perform(command);
 
     if is_edit {
@@ -89,7 +89,7 @@ fn perform_and_save(state: &mut State, command: Command) {
 pub(crate) fn tick(state: &mut State, time: Duration) -> bool {
     let Some(screen) = state.screens.tradeoffs_mut() else { return false };
     if state.reduced_motion {
-        screen.finish_growing();
+        screen.finish_chart_animation();
     }
 
     let must_redraw = screen.tick(time);
@@ -101,11 +101,13 @@ fn open_lab_if_ready(state: &mut State) {
     let Some(screen) = state.screens.tradeoffs_mut() else { return };
     let Some(session) = screen.take_run_for_lab() else { return };
     let design = &screen.experiment.designs[screen.design];
-    let why_lost = screen.at_cursor().and_then(|moment| moment.record.why_lost(moment.lost_write()?, design));
+    let why_lost =
+        screen.at_cursor().and_then(|moment| moment.run.lost_write_question(moment.lost_write()?, design));
 
-    let mut lab = Lab::unrecorded(session);
-    lab.run.opening_question = why_lost.map(|question| (question, lab.run.session().history().len()));
-    lab.run.mode = Mode::Timed;
+    let mut lab = Lab::without_journal(session);
+    lab.run.question_about_opened_run =
+        why_lost.map(|question| (question, lab.run.session().history().len()));
+    lab.run.mode = Mode::FromTradeoffChart;
     lab.notice = Some(Notice::Info("tradeoffs.lab-keys".into()));
     state.screens.open(Screen::Lab(Box::new(lab)));
 }
@@ -121,7 +123,7 @@ fn open_lesson(state: &mut State) {
 
     match state.screens.lesson_mut() {
         Some(lesson) => {
-            lesson.runner.next = None;
+            lesson.runner.next_in_course = None;
             lesson.paused_tradeoffs = Some(screen);
         }
         None => state.screens.open(Screen::Tradeoffs(screen)),

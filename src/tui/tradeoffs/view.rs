@@ -8,7 +8,7 @@ use crate::experiments::tradeoffs::{FaultAction, Figure};
 use crate::tui::action::UiCommand;
 use crate::tui::terminal::KeyCode;
 use crate::tui::theme::Theme;
-use crate::tui::widgets::frame::SIDES;
+use crate::tui::widgets::frame::SIDE_MARGINS;
 use crate::tui::widgets::list::{List, ListItem, inner_width, window_height};
 use crate::tui::widgets::paint::{Painter, TextRows, below};
 use crate::util::text_layout::{cut, width};
@@ -28,7 +28,7 @@ const MIN_PICTURE_ROWS: u16 = 8;
 
 pub(crate) fn draw(painter: &mut Painter<'_>, terminal: Rect, screen: &Tradeoffs) {
     // The last row is the footer.
-    let area = Rect { height: terminal.height - 1, ..terminal }.inner(SIDES);
+    let area = Rect { height: terminal.height - 1, ..terminal }.inner(SIDE_MARGINS);
     let text_rows = (area.height / 4).min(9);
     let picture = Rect { y: area.y + 1, height: area.height - 1 - text_rows, ..area };
     let Some(menu) = screen.open_menu(painter.catalog) else {
@@ -39,7 +39,7 @@ pub(crate) fn draw(painter: &mut Painter<'_>, terminal: Rect, screen: &Tradeoffs
 
     // A menu takes the place of the text. If it needs more rows, the charts get shorter, or make way.
     let list = list_of(&menu);
-    let wanted = window_height(list.rows(inner_width(terminal.width))).max(text_rows);
+    let wanted = window_height(list.needed_rows(inner_width(terminal.width))).max(text_rows);
     let rows_above = area.height.saturating_sub(wanted);
     if rows_above > MIN_PICTURE_ROWS {
         let charts = draw_picture(painter, Rect { height: rows_above - 1, ..picture }, screen);
@@ -49,7 +49,7 @@ pub(crate) fn draw(painter: &mut Painter<'_>, terminal: Rect, screen: &Tradeoffs
         draw_title(painter, Rect { height: 1, ..area }, screen);
     }
 
-    painter.click(area, Some(UiCommand::Close));
+    painter.register_click(area, Some(UiCommand::Close));
     let window = below(Rect { height: area.height, ..terminal }, rows_above);
     list.draw_window(painter, window, &menu.title);
 }
@@ -84,8 +84,8 @@ fn draw_text_and_keys(
 
     let last_key = if has_pages { ' ' } else { 'l' };
     if is_roomy {
-        let name_y = charts.bars(screen.design).y - 1;
-        let keys = [('o', name_y), ('d', charts.bars(0).y - 2), (last_key, charts.axis_y())];
+        let name_y = charts.bars_area(screen.design).y - 1;
+        let keys = [('o', name_y), ('d', charts.bars_area(0).y - 2), (last_key, charts.axis_y())];
         for (key, y) in keys {
             draw_key(painter, picture, y, key, screen);
         }
@@ -96,7 +96,7 @@ fn draw_text_and_keys(
         let left_edge = Rect { width: PAGE_KEY_COLUMNS.min(picture.width), ..picture };
         for (area, y) in [
             (picture, charts.axis_y() - 1),
-            (picture, charts.bars(0).bottom()),
+            (picture, charts.bars_area(0).bottom()),
             (left_edge, picture.y),
             (left_edge, charts.axis_y() - 1),
         ] {
@@ -128,9 +128,9 @@ fn draw_figures(painter: &mut Painter<'_>, area: Rect, charts: &Charts<'_>, scre
 
     for (design, record) in records.iter().enumerate() {
         for (figure, y) in
-            screen.question.shown_figures(&screen.experiment).into_iter().zip(charts.bars(design).y..)
+            screen.question.shown_figures(&screen.experiment).into_iter().zip(charts.bars_area(design).y..)
         {
-            let is_better = figure != Figure::Gap && figure.is_failure(&records[1 - design].figures);
+            let is_better = figure != Figure::LongestGap && figure.is_failure(&records[1 - design].figures);
             let is_at_risk = match figure {
                 Figure::Lost => screen.experiment.designs[design].can_lose_writes(),
                 Figure::Stale => screen.experiment.designs[design].can_read_stale(),
@@ -170,7 +170,7 @@ fn draw_key(painter: &mut Painter<'_>, area: Rect, y: u16, key: char, screen: &T
     if has_room {
         painter.put(area, (x, y), &text, painter.theme.dim);
         painter.put(area, (x, y), &name, painter.theme.strong.not_dim());
-        painter.click(Rect::new(x, y, area.right() - x, 1), Some(command));
+        painter.register_click(Rect::new(x, y, area.right() - x, 1), Some(command));
     }
     has_room
 }
@@ -213,7 +213,7 @@ fn lines(paragraphs: &[Paragraph], columns: u16, theme: Theme) -> Vec<Line<'stat
             Role::Warning => (theme.strong, theme.warn),
             Role::Caveat => (theme.strong, theme.dim),
         };
-        rows.spans(&[(paragraph.spaced_lead(), lead_style), (paragraph.text.clone(), style)]);
+        rows.spans(&[(paragraph.lead_in_with_space(), lead_style), (paragraph.text.clone(), style)]);
     }
     rows.into_lines()
 }
@@ -222,8 +222,8 @@ fn lines(paragraphs: &[Paragraph], columns: u16, theme: Theme) -> Vec<Line<'stat
 fn list_of(menu: &Menu) -> List {
     let mut items = Vec::new();
     for (index, entry) in menu.entries.iter().enumerate() {
-        let item = ListItem::new(entry.label.clone(), Some(UiCommand::Choose(index)));
-        items.push(ListItem { detail: entry.aside.clone(), description: entry.note.clone(), ..item });
+        let item = ListItem::new(entry.label.clone(), Some(UiCommand::OpenIndex(index)));
+        items.push(ListItem { detail: entry.right_text.clone(), description: entry.note.clone(), ..item });
     }
     List { items, selected: Some(menu.selected), is_filtered: false }
 }

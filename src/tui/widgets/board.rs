@@ -3,7 +3,7 @@
 //!
 //! Its tracker, its ring or lanes and its table are those of the lab. A [`BoardLayout`] says where each part goes.
 
-use super::frame::SIDES;
+use super::frame::SIDE_MARGINS;
 use super::lanes::{self, LaneScene};
 use super::map::{self, MapScene};
 use super::node_table::{TableAreas, TableView};
@@ -11,10 +11,10 @@ use super::paint::{Painter, to_rect};
 use super::tracker;
 use crate::diagram::Diagram;
 use crate::diagram::areas::Area;
-use crate::diagram::board::focus::Part;
+use crate::diagram::board::filter::PicturePart;
 use crate::diagram::board::layout::{BoardLayout, NetworkStyle};
 use crate::diagram::board::{BoardState, cards};
-use crate::diagram::board::{NOT_ON_CARDS, StateStyle};
+use crate::diagram::board::{COLUMNS_NOT_ON_CARDS, StateStyle};
 use crate::diagram::contents::Card;
 use crate::i18n::MessageCatalog;
 use crate::model::UiText;
@@ -46,14 +46,14 @@ impl BoardLayout {
 
     /// Whether the state columns are a table of their own, above the logs.
     fn is_table_split(&self) -> bool {
-        self.states.rows > 0
+        self.state_columns.rows > 0
     }
 
     /// The area of the cards and their lanes. Crowded lanes borrow the row below them while it has no alert.
     fn lanes_area(&self, messages: usize, state: &BoardState) -> Area {
         let network = self.network;
         let is_crowded = messages > network.rows.saturating_sub(self.card().rows).into();
-        let can_borrow = self.alert.row == network.row + network.rows && !state.notes.has_alert();
+        let can_borrow = self.alert.row == network.row + network.rows && !state.notes.has_bug_or_violation();
         if is_crowded && can_borrow {
             Area { rows: network.rows + self.alert.rows, ..network }
         } else {
@@ -84,8 +84,8 @@ pub(crate) fn draw_state(
         return shards::draw(painter, to_rect(layout.network), picture);
     }
 
-    tracker::draw(painter, to_rect(layout.tracker).inner(SIDES), &state.rounds);
-    if layout.has_bands {
+    tracker::draw(painter, to_rect(layout.round_tracker).inner(SIDE_MARGINS), &state.rounds);
+    if layout.has_ballot_bands {
         draw_bands(painter, layout, state);
     } else if layout.has_table() {
         draw_table(painter, layout, scene, state);
@@ -113,13 +113,13 @@ pub(crate) fn draw_network(
         diagram: scene.diagram,
         table: &cards,
         messages: scene.in_flight(state),
-        selected_node: scene.node,
-        selected_message: scene.message,
+        selected_node: scene.selected_node,
+        selected_message: scene.selected_message,
         elapsed_ms: 0.0,
-        has_captions: layout.has_bodies,
-        has_contents: true,
-        has_all_loops: scene.message.is_some(),
-        has_table_colors: layout.has_grid,
+        has_captions: layout.cards_show_state,
+        shows_message_contents: true,
+        shows_all_self_messages: scene.selected_message.is_some(),
+        uses_table_colors: layout.shows_logs_or_ballots,
     };
 
     let labels = match layout.style {
@@ -130,11 +130,11 @@ pub(crate) fn draw_network(
         NetworkStyle::Lanes => {
             let lanes = LaneScene {
                 trail: &state.trail,
-                recent_after: state.recent_after,
-                is_compared: layout.is_compared,
-                has_notes: !state.focus.hides(Part::Links),
-                message_fields: &state.focus.message_fields,
-                follows_newest: true,
+                recent_after_step: state.recent_after_step,
+                is_one_of_two: layout.is_one_of_two,
+                shows_network_notes: !state.filter.hides(PicturePart::FaultyLinks),
+                fields_in_labels: &state.filter.fields_in_labels,
+                scrolls_to_newest: true,
                 is_animated: scene.is_animated,
                 story: state.notes.story.as_ref().map(|state| &*state.story),
                 card_rows: layout.card().rows,
@@ -149,9 +149,9 @@ pub(crate) fn draw_network(
     };
 
     // Messages can be selected only in an exercise, where one always is.
-    if scene.message.is_some() {
+    if scene.selected_message.is_some() {
         for label in labels {
-            painter.click(label.area, Some(UiCommand::SelectMessage(label.message)));
+            painter.register_click(label.area, Some(UiCommand::SelectMessage(label.message)));
         }
     }
 }
@@ -167,12 +167,12 @@ fn card_table(
     let mut rows: Vec<NodeRow> =
         diagram.cards.iter().map(|card| card_row(layout, state, card, catalog)).collect();
     // A side of a partition is counted among all nodes.
-    if layout.has_grid {
+    if layout.shows_logs_or_ballots {
         rows.extend(table.rows.iter().filter(|row| diagram.card(row.id).is_none()).cloned());
     }
 
     // A card counts only the votes that the tracker does not.
-    let tracked = tracker::most_relevant(&state.rounds, layout.tracker.rows.into());
+    let tracked = tracker::most_relevant(&state.rounds, layout.round_tracker.rows.into());
     for row in &mut rows {
         if tracked.iter().any(|round| round.owner == Some(row.id)) {
             row.vote_progress = None;
@@ -186,31 +186,31 @@ fn card_row(layout: &BoardLayout, state: &BoardState, card: &Card, catalog: &Mes
     let in_lab =
         state.table.rows.get(card.id.index()).cloned().unwrap_or_else(|| NodeRow::name_only(card.id));
     let mut body = Vec::new();
-    if layout.has_bodies {
+    if layout.cards_show_state {
         body = [in_lab.card_lines.clone(), card_lines(layout, state, card, catalog)].concat();
     }
-    if layout.has_grid || in_lab.activity.is_some() {
+    if layout.shows_logs_or_ballots || in_lab.activity.is_some() {
         return NodeRow { card_lines: body, ..in_lab };
     }
 
     // Only the lab's name for a role has a short form.
     let role = card.role_text(catalog);
-    let is_too_long = state.look != StateStyle::Table
+    let is_too_long = state.state_style != StateStyle::Table
         && width(&format!("{} {role}", card.id)) > layout.card().columns.into();
     // A card of one row that has no role to show has room for its number.
     let summary = card.main_number().filter(|_| role.is_empty() && layout.card().rows == 1);
     // The tiles of a story take the row of the meter.
-    let has_tiles =
-        state.notes.story.as_ref().is_some_and(|state| state.tiles.is_some()) && story::fills(card);
+    let has_tiles = state.notes.story.as_ref().is_some_and(|state| state.last_commands_by_node.is_some())
+        && story::fills(card);
 
     NodeRow {
         up: card.up,
         role: if is_too_long { in_lab.role } else { literal(role) },
         one_line_summary: summary.map(|number| literal(number.into())),
         card_lines: body,
-        vote_progress: cards::open_tally(card)
+        vote_progress: cards::unfinished_tally(card)
             .filter(|_| !has_tiles)
-            .map(|tally| QuorumProgress::new(tally.label_key, tally.yes, tally.needed)),
+            .map(|tally| QuorumProgress::new(tally.label_key, tally.agreed, tally.quorum_size)),
         voter_sets: in_lab.voter_sets,
         ..NodeRow::name_only(card.id)
     }
@@ -224,11 +224,11 @@ fn card_lines(
     catalog: &MessageCatalog,
 ) -> Vec<StateCell> {
     let Area { columns, rows, .. } = layout.card();
-    let labels = cards::labels(&state.notes, card.id, columns, catalog);
+    let labels = cards::node_label_lines(&state.notes, card.id, columns, catalog);
     let mut lines = match state.notes.story.as_ref().filter(|_| story::fills(card)) {
         // Empty lines leave room for the value and the tiles.
         Some(story) => vec![String::new(); story::own_rows(rows, labels.len(), story).into()],
-        None => cards::lines(card, &state.table, columns, catalog),
+        None => cards::body_lines(card, &state.table, columns, catalog),
     };
     lines.extend(labels);
     lines.into_iter().map(|line| StateCell::of_text(literal(line)).with_hue(card.hue)).collect()
@@ -236,8 +236,9 @@ fn card_lines(
 
 fn draw_bands(painter: &mut Painter<'_>, layout: &BoardLayout, state: &BoardState) {
     let cells = layout.card_areas.iter().map(|(node, card_area)| (*node, to_rect(*card_area))).collect();
-    let places = bands::Places { cells, is_below_cards: true, prefers_blank_rows: false };
-    let view = TableView { underlines: !painter.theme.has_backgrounds(), ..TableView::new(&state.table) };
+    let places = bands::ReplyColumns { cells, is_below_cards: true, prefers_spacing_to_old_ballots: false };
+    let view =
+        TableView { underlines_changes: !painter.theme.has_backgrounds(), ..TableView::new(&state.table) };
     bands::draw(&view, painter, to_rect(layout.table), &places);
 }
 
@@ -248,7 +249,7 @@ fn table_with_labels<'a>(
     catalog: &MessageCatalog,
 ) -> Cow<'a, NodeTable> {
     let mut table = Cow::Borrowed(&state.table);
-    if layout.has_bodies || state.notes.labels.is_empty() {
+    if layout.cards_show_state || state.notes.card_labels.is_empty() {
         return table;
     }
 
@@ -277,35 +278,35 @@ fn literal(text: String) -> UiText {
 fn draw_table(painter: &mut Painter<'_>, layout: &BoardLayout, scene: &Scene<'_>, state: &BoardState) {
     let table = table_with_labels(layout, state, painter.catalog);
     let mut columns: Vec<&str> = table.columns.iter().map(|column| column.id).collect();
-    if layout.has_bodies {
-        columns.retain(|id| NOT_ON_CARDS.contains(id));
-    } else if layout.omits_roles {
+    if layout.cards_show_state {
+        columns.retain(|id| COLUMNS_NOT_ON_CARDS.contains(id));
+    } else if layout.table_omits_roles {
         columns.retain(|id| *id != "role");
     }
 
-    let is_like_lab = state.look != StateStyle::Table;
+    let is_like_lab = state.state_style != StateStyle::Table;
     let whole_view = TableView {
         columns: Some(&columns),
-        explains_itself: is_like_lab,
-        shrinks: layout.has_bodies && layout.is_compared,
-        underlines: !is_like_lab || !painter.theme.has_backgrounds(),
+        has_legend_in_headings: is_like_lab,
+        shrinks_entries: layout.cards_show_state && layout.is_one_of_two,
+        underlines_changes: !is_like_lab || !painter.theme.has_backgrounds(),
         nodes: Some(layout.table_nodes),
-        selected: scene.node.filter(|_| !layout.has_bodies),
-        headings: layout.has_headings,
-        grid_width: Some(layout.grid_width),
+        selected: scene.selected_node.filter(|_| !layout.cards_show_state),
+        shows_headings: layout.has_headings,
+        min_grid_width: Some(layout.min_grid_width),
         ..TableView::new(&table)
     };
     if layout.has_legend() {
-        whole_view.draw_legend(painter, to_rect(layout.legend).inner(SIDES));
+        whole_view.draw_legend(painter, to_rect(layout.legend).inner(SIDE_MARGINS));
     }
 
     let parts = draw_table_parts(painter, layout, whole_view);
     for (node, row) in parts.iter().flat_map(|part| &part.rows) {
-        painter.click(*row, Some(UiCommand::SelectNode(*node)));
+        painter.register_click(*row, Some(UiCommand::SelectNode(*node)));
     }
 
     let shows_roles = parts.iter().any(|part| has_role_column(&state.table, part));
-    if !shows_roles && !layout.has_bodies {
+    if !shows_roles && !layout.cards_show_state {
         for part in &parts {
             draw_role_symbols(painter, part, scene);
         }
@@ -323,9 +324,9 @@ fn draw_table_parts(
         return [TableAreas::default(), whole_view.draw(painter, to_rect(layout.table))];
     }
 
-    let state_view = TableView { grid: false, ..whole_view };
+    let state_view = TableView { shows_grid: false, ..whole_view };
     let log_view = TableView { columns: Some(&[]), ..whole_view };
-    [state_view.draw(painter, to_rect(layout.states)), log_view.draw(painter, to_rect(layout.table))]
+    [state_view.draw(painter, to_rect(layout.state_columns)), log_view.draw(painter, to_rect(layout.table))]
 }
 
 /// Whether the column of roles was drawn in these areas.
@@ -339,12 +340,12 @@ fn draw_role_symbols(painter: &mut Painter<'_>, areas: &TableAreas, scene: &Scen
     let theme = painter.theme;
     for &(node, row) in &areas.rows {
         // The selected row has its own mark where the symbol would be.
-        if scene.node == Some(node) {
+        if scene.selected_node == Some(node) {
             continue;
         }
         let Some(card) = scene.diagram.card(node) else { continue };
 
-        let symbol = theme.glyphs.role(card.up, card.paused, card.activity()).unwrap_or_default();
+        let symbol = theme.glyphs.role_symbol(card.up, card.paused, card.activity()).unwrap_or_default();
         let style = if card.up { theme.term_text(card.hue) } else { theme.bad };
         painter.put(row, row.as_position(), symbol, style);
     }

@@ -30,14 +30,14 @@ pub fn draw_chart(painter: &mut Painter<'_>, area: Rect, distributions: &[Distri
     let theme = painter.theme;
     let catalog = painter.catalog;
     let names: Vec<&str> =
-        distributions.iter().map(|distribution| chart::name(distribution, catalog)).collect();
+        distributions.iter().map(|distribution| chart::variant_name(distribution, catalog)).collect();
     let numbers: Vec<String> =
         distributions.iter().map(|distribution| catalog.format(&chart::bar_label(distribution))).collect();
 
     // The bars get the columns that the texts leave.
     let name_width = widest(&names);
     let text_width = usize::from(INDENT) + name_width + widest(&numbers) + PADDING;
-    let bars = chart::bars(distributions, usize::from(area.width).saturating_sub(text_width));
+    let bars = chart::bar_lengths(distributions, usize::from(area.width).saturating_sub(text_width));
     let name_x = area.x + INDENT;
     let bar_x = if name_width > 0 { name_x + name_width as u16 + 2 } else { name_x };
 
@@ -86,5 +86,5 @@ fn draw_bar_row(
     let light_sign = if theme.has_backgrounds() { " " } else { theme.glyphs.empty };
 
     let solid_end = painter.put(area, (x, y), &solid_sign.repeat(solid), theme.highlight);
-    painter.put(area, (solid_end, y), &light_sign.repeat(light), theme.on(theme.colors.card))
+    painter.put(area, (solid_end, y), &light_sign.repeat(light), theme.text_on(theme.colors.card))
 }

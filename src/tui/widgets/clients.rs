@@ -17,9 +17,9 @@ const MAX_SUBJECT_WIDTH: usize = 14;
 
 pub struct ShownClient {
     /// The card of the node that has received the request.
-    pub card: Rect,
+    pub node_card_area: Rect,
     /// The command.
-    pub subject: String,
+    pub command: String,
     /// What the client knows.
     pub outcome: String,
     pub short_outcome: String,
@@ -31,14 +31,14 @@ pub fn draw(painter: &mut Painter<'_>, row: Rect, clients: &[ShownClient]) {
     let theme = painter.theme;
     let mut free_from = row.x;
     for (index, client) in clients.iter().enumerate() {
-        let card = client.card;
-        let limit = clients.get(index + 1).map_or(row.right(), |next| next.card.x);
+        let card = client.node_card_area;
+        let limit = clients.get(index + 1).map_or(row.right(), |next| next.node_card_area.x);
         let right_room = limit.saturating_sub(card.x + 1 + POINTER_WIDTH);
         let left_room = card.right().saturating_sub(free_from + POINTER_WIDTH);
 
         // Rather than be cut, a text takes the blanks around its pointer.
         let room = usize::from(right_room.max(left_room));
-        let shortest = width(&client.subject) + 1 + width(&client.short_outcome);
+        let shortest = width(&client.command) + 1 + width(&client.short_outcome);
         let is_tight = (room + 1..=usize::from(right_room + POINTER_WIDTH)).contains(&shortest);
 
         let line = wording(client, if is_tight { shortest } else { room }, painter);
@@ -64,7 +64,7 @@ fn wording(client: &ShownClient, room: usize, painter: &Painter<'_>) -> Line<'st
 
     let outcome = Span::styled(format!(" {}", client.outcome), client.outcome_style);
     let subject_room = room.saturating_sub(outcome.width()).max(MAX_SUBJECT_WIDTH).min(room);
-    let subject = Span::styled(cut(&client.subject, subject_room, ellipsis), theme.text);
+    let subject = Span::styled(cut(&client.command, subject_room, ellipsis), theme.text);
     let label = Span::styled(format!("{} ", catalog.get("lanes.client")), theme.dim);
 
     if label.width() + subject.width() + outcome.width() <= room {

@@ -29,7 +29,7 @@ impl TextInput {
     }
 
     /// Creates an input whose text is replaced by typing, unless the cursor is moved first.
-    pub fn placeholder(text: &str) -> TextInput {
+    pub fn with_placeholder(text: &str) -> TextInput {
         TextInput { is_placeholder: !text.is_empty(), ..TextInput::new(text) }
     }
 
@@ -107,7 +107,7 @@ impl TextInput {
     }
 
     /// Whether a key belongs to a text field. A letter does even with Alt, so that it never acts as a shortcut.
-    pub(crate) fn takes(key: KeyEvent) -> bool {
+    pub(crate) fn handles_key(key: KeyEvent) -> bool {
         let is_character =
             matches!(key.code, KeyCode::Char(_)) && !key.modifiers.contains(KeyModifiers::CONTROL);
         is_character || editing_request(key).is_some()
@@ -116,7 +116,7 @@ impl TextInput {
     /// Edits the filter of a list. Returns false if the key is left to the list, as `home` and `end` are once the cursor
     /// is there.
     pub(crate) fn handle_filter_key(&mut self, key: KeyEvent) -> bool {
-        if !TextInput::takes(key) {
+        if !TextInput::handles_key(key) {
             return false;
         }
 

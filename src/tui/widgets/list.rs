@@ -11,14 +11,14 @@
 //! ```
 //! The description has a fixed place, so the items stay where they are while the selection moves.
 
-use super::frame::{SIDES, WINDOW_FRAME};
-use super::paint::{Painter, below, cut_top, widest};
+use super::frame::{SIDE_MARGINS, WINDOW_FRAME};
+use super::paint::{Painter, below, split_off_top, widest};
 use crate::tui::action::UiCommand;
 use crate::util::text_layout::{cut, pad, width, wrap};
 use ratatui::layout::Rect;
 
 /// The rows for the items of a list that is filtered by typing.
-pub(crate) const FILTERED_ROWS: usize = 8;
+pub(crate) const FILTERED_LIST_ROWS: usize = 8;
 /// The least width of the last row of a wrapped label.
 const MIN_LAST_ROW: usize = 6;
 /// A description keeps one in this many rows of a window, even if items then scroll.
@@ -59,13 +59,13 @@ impl ListItem {
 pub(crate) struct List {
     pub items: Vec<ListItem>,
     pub selected: Option<usize>,
-    /// Whether it is filtered by typing. It then asks for no more than [`FILTERED_ROWS`].
+    /// Whether it is filtered by typing. It then asks for no more than [`FILTERED_LIST_ROWS`].
     pub is_filtered: bool,
 }
 
 /// The numbers of the items that are out of view.
 #[derive(Clone, Copy, Default)]
-pub(crate) struct Hidden {
+pub(crate) struct HiddenItems {
     pub above: usize,
     pub below: usize,
 }
@@ -90,8 +90,8 @@ pub(crate) fn inner_width(window_width: u16) -> u16 {
 
 impl List {
     /// The rows that the items and their description want in this width.
-    pub fn rows(&self, columns: u16) -> usize {
-        self.wanted_item_rows(columns) + self.rows_below_items(columns)
+    pub fn needed_rows(&self, columns: u16) -> usize {
+        self.wanted_item_rows(columns) + self.max_description_rows(columns)
     }
 
     /// The width in which no label is wrapped.
@@ -100,7 +100,7 @@ impl List {
     }
 
     /// The rows of the longest description, with the blank one above it.
-    pub fn rows_below_items(&self, columns: u16) -> usize {
+    pub fn max_description_rows(&self, columns: u16) -> usize {
         let rows = self.description_rows(columns);
         rows + usize::from(rows > 0)
     }
@@ -113,7 +113,7 @@ impl List {
     }
 
     /// Draws the items that fit, and below them the description of the selected one.
-    fn draw(&self, painter: &mut Painter<'_>, area: Rect) -> Hidden {
+    fn draw(&self, painter: &mut Painter<'_>, area: Rect) -> HiddenItems {
         let height = usize::from(area.height);
         let wanted = self.wanted_item_rows(area.width);
         let spare = height.saturating_sub(wanted + 1).max(height / DESCRIPTION_SHARE);
@@ -130,29 +130,29 @@ impl List {
     }
 
     /// Draws the items that fit, scrolled to the selected one. It uses the free column on each side of the area.
-    pub fn draw_items(&self, painter: &mut Painter<'_>, area: Rect) -> Hidden {
+    pub fn draw_items(&self, painter: &mut Painter<'_>, area: Rect) -> HiddenItems {
         let columns = self.columns(area.width);
         let heights = self.heights(area.width);
-        let shown = painter.scroll_list(&heights, self.selected.unwrap_or(0), area.height.into());
+        let shown = painter.visible_list_range(&heights, self.selected.unwrap_or(0), area.height.into());
 
         let mut rest = area;
         for index in shown.clone() {
             let item = &self.items[index];
-            let mut rows = cut_top(&mut rest, heights[index] as u16);
+            let mut rows = split_off_top(&mut rest, heights[index] as u16);
             if let Some(heading) = item.heading.as_ref().filter(|_| rows.height > 1) {
-                painter.paragraph(cut_top(&mut rows, 1), heading, painter.theme.dim);
+                painter.paragraph(split_off_top(&mut rows, 1), heading, painter.theme.dim);
             }
             draw_item(painter, rows, item, &columns, self.selected == Some(index));
         }
 
-        let hidden = Hidden { above: shown.start, below: self.items.len() - shown.end };
+        let hidden = HiddenItems { above: shown.start, below: self.items.len() - shown.end };
         painter.scroll_marks(area, hidden.above > 0, hidden.below > 0);
         hidden
     }
 
     fn wanted_item_rows(&self, columns: u16) -> usize {
         let all = self.heights(columns).iter().sum();
-        if self.is_filtered { FILTERED_ROWS.min(all) } else { all }
+        if self.is_filtered { FILTERED_LIST_ROWS.min(all) } else { all }
     }
 
     fn description_rows(&self, columns: u16) -> usize {
@@ -183,7 +183,7 @@ impl List {
     }
 }
 
-impl Hidden {
+impl HiddenItems {
     /// Says in the lower edge of a window how many items are out of view, and on which side.
     pub fn draw(self, painter: &mut Painter<'_>, window: Rect) {
         let count = self.above + self.below;
@@ -195,7 +195,7 @@ impl Hidden {
         let below = if self.below > 0 { down } else { "" };
         let count = painter.catalog.fill("lanes.hidden", &[("count", count.into())]);
 
-        let edge = Rect { y: window.bottom() - 1, height: 1, ..window }.inner(SIDES);
+        let edge = Rect { y: window.bottom() - 1, height: 1, ..window }.inner(SIDE_MARGINS);
         painter.write(
             edge.as_position(),
             &format!(" {above}{below} {count} "),
@@ -209,10 +209,10 @@ fn draw_item(painter: &mut Painter<'_>, rows: Rect, item: &ListItem, columns: &C
     let theme = painter.theme;
     if is_selected {
         let bar = Rect { x: rows.x - 1, width: rows.width + 2, ..rows };
-        painter.clear(bar, theme.raised.patch(theme.selected));
+        painter.clear(bar, theme.window_background.patch(theme.selected));
         painter.put(bar, bar.as_position(), theme.glyphs.selected, theme.text);
     }
-    painter.click(rows, item.click.clone());
+    painter.register_click(rows, item.click.clone());
 
     painter.put(rows, (rows.x + columns.key, rows.y), &item.key, theme.key);
     if item.is_checked {

@@ -15,7 +15,7 @@ use crate::model::NodeId;
 use crate::model::overview::{NodeTable, RivalStatus};
 use crate::tui::action::UiCommand;
 use crate::util::text_layout::width;
-use lines::{Dot, Lines, Owners};
+use lines::{Dot, LineCanvas, LineSet};
 use partition::Partition;
 use ratatui::layout::{Position, Rect};
 use ratatui::style::Style;
@@ -27,14 +27,14 @@ mod messages;
 mod partition;
 
 pub(crate) use messages::message_name;
-pub(crate) use partition::{letter_of, size_text};
+pub(crate) use partition::{group_letter, group_size_text};
 
 /// What a map shows.
 pub struct MapScene<'a> {
     pub diagram: &'a Diagram,
     /// The roles, captions, meters and timers of the nodes.
     pub table: &'a NodeTable,
-    pub messages: Vec<Flight<'a>>,
+    pub messages: Vec<MovingMessage<'a>>,
     pub selected_node: Option<NodeId>,
     pub selected_message: Option<u64>,
     /// The virtual time that has passed since the last event, in milliseconds. Timers have run down by this much.
@@ -42,27 +42,27 @@ pub struct MapScene<'a> {
     /// Whether the cards have a line for their captions. Otherwise the name is in the middle.
     pub has_captions: bool,
     /// Whether labels include the contents of their messages.
-    pub has_contents: bool,
+    pub shows_message_contents: bool,
     /// Whether the learner has to find each message here, so that one from a node to itself is never left out.
-    pub has_all_loops: bool,
+    pub shows_all_self_messages: bool,
     /// Whether the colors that the table gives to nodes replace those of the diagram.
-    pub has_table_colors: bool,
+    pub uses_table_colors: bool,
 }
 
 /// A message on the map.
 #[derive(Clone, Copy, Debug)]
-pub struct Flight<'a> {
+pub struct MovingMessage<'a> {
     pub message: &'a ShownMessage,
     /// How far it has come, from 0 to 1, while it moves.
     pub progress: Option<f32>,
     /// Whether it is known to be lost.
     pub is_lost: bool,
-    pub(crate) rival: Option<RivalStatus>,
+    pub(crate) rival_candidate: Option<RivalStatus>,
 }
 
-impl<'a> Flight<'a> {
-    pub fn at_rest(message: &'a ShownMessage) -> Flight<'a> {
-        Flight { message, progress: None, is_lost: false, rival: None }
+impl<'a> MovingMessage<'a> {
+    pub fn at_rest(message: &'a ShownMessage) -> MovingMessage<'a> {
+        MovingMessage { message, progress: None, is_lost: false, rival_candidate: None }
     }
 }
 
@@ -85,7 +85,7 @@ struct Map<'a, 'p> {
     scene: &'a MapScene<'a>,
     area: Rect,
     seats: Vec<Seat>,
-    lines: Lines,
+    lines: LineCanvas,
     partition: Option<Partition>,
     /// The areas of the cards and of the labels so far, which a new label must not cover.
     occupied: Vec<Rect>,
@@ -102,9 +102,9 @@ pub fn draw(
     let card_areas: Vec<Seat> =
         card_areas.iter().map(|(node, card_area)| Seat { node: *node, area: to_rect(*card_area) }).collect();
     let mut map = Map {
-        partition: Partition::of(&scene.diagram.groups, &card_areas),
+        partition: Partition::of(&scene.diagram.partition_groups, &card_areas),
         occupied: card_areas.iter().map(|card_area| card_area.area).collect(),
-        lines: Lines::new(area),
+        lines: LineCanvas::new(area),
         painter,
         scene,
         area,
@@ -120,7 +120,7 @@ pub fn draw(
     for card_area in &map.seats {
         let letter = map.partition.as_ref().and_then(|partition| partition.letter(card_area.node));
         cards::draw(map.painter, scene, card_area.node, card_area.area.intersection(area), letter);
-        map.painter.click(card_area.area, Some(UiCommand::SelectNode(card_area.node)));
+        map.painter.register_click(card_area.area, Some(UiCommand::SelectNode(card_area.node)));
     }
 
     // Where room is short, what is labeled first gets it.
@@ -142,7 +142,7 @@ impl Map<'_, '_> {
     /// The dots between two cards that no card hides, from the first card to the second.
     fn path(&self, from: NodeId, to: NodeId) -> Vec<Dot> {
         let (Some(start), Some(end)) = (self.seat(from), self.seat(to)) else { return Vec::new() };
-        let mut dots = lines::between(Dot::middle_of(start), Dot::middle_of(end));
+        let mut dots = lines::dots_between(Dot::middle_of(start), Dot::middle_of(end));
         dots.retain(|dot| self.seats.iter().all(|card_area| !card_area.area.contains(dot.cell())));
         dots
     }
@@ -162,7 +162,7 @@ impl Map<'_, '_> {
     }
 
     /// A free place on a line, as near as possible to the first of its cells. It covers only lines of `may_cover`.
-    fn spot_on(&self, cells: &[Position], text: &str, may_cover: Owners) -> Option<Rect> {
+    fn spot_on(&self, cells: &[Position], text: &str, may_cover: LineSet) -> Option<Rect> {
         let columns = width(text) as u16;
         // The offsets say how far left of the line's cell the label begins. A centered label is best. One that is pushed
         // aside still has the line under one of its ends.
@@ -176,8 +176,8 @@ impl Map<'_, '_> {
     }
 
     /// Whether a place is free, and a text there would cover only lines of `may_cover`.
-    fn is_clear(&self, spot: Rect, may_cover: Owners) -> bool {
-        self.is_free(spot) && may_cover.includes(self.lines.owners(spot))
+    fn is_clear(&self, spot: Rect, may_cover: LineSet) -> bool {
+        self.is_free(spot) && may_cover.includes(self.lines.lines_through(spot))
     }
 
     /// The free place that is closest to a cell, among those that are allowed.

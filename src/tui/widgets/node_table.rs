@@ -44,31 +44,31 @@ pub struct TableView<'a> {
     /// The nodes to show; `None` for all.
     pub nodes: Option<NodeSet>,
     /// Whether to show the log entries or ballots.
-    pub grid: bool,
+    pub shows_grid: bool,
     /// Whether committed entries are marked.
-    pub commits: bool,
+    pub marks_committed: bool,
     /// Whether the row of headings names the grid and explains the commit mark. Otherwise a legend does.
-    pub explains_itself: bool,
+    pub has_legend_in_headings: bool,
     /// The node whose name is in brackets. Its row is always visible.
     pub selected: Option<NodeId>,
     /// The node that the learner plays, whose row is highlighted.
-    pub learner: Option<NodeId>,
+    pub learner_node: Option<NodeId>,
     /// The index of the highlighted heading. The one after the last state column stands for the grid.
-    pub heading: Option<usize>,
+    pub highlighted_heading: Option<usize>,
     /// Whether the focus of the grid is its last visible column, as after scrolling.
-    pub ends_at_focus: bool,
+    pub ends_at_grid_focus: bool,
     /// Whether the first row has the headings.
-    pub headings: bool,
+    pub shows_headings: bool,
     /// The width that the state columns must leave for the grid; `None` for a fixed share.
-    pub grid_width: Option<u16>,
+    pub min_grid_width: Option<u16>,
     /// Whether entries shrink when the grid does not fit.
-    pub shrinks: bool,
+    pub shrinks_entries: bool,
     /// Whether what the last step has changed is underlined. It is bold in any case.
-    pub underlines: bool,
+    pub underlines_changes: bool,
     /// Whether a lost request is named in the row of headings if there is no other room.
-    pub names_losses: bool,
+    pub names_lost_requests: bool,
     /// The catalog key of the words for the mark at a follower's next index.
-    pub next_mark_key: &'a str,
+    pub next_index_label_key: &'a str,
 }
 
 /// Where the parts of a table were drawn, for clicks.
@@ -111,25 +111,25 @@ impl<'a> TableView<'a> {
             table,
             columns: None,
             nodes: None,
-            grid: true,
-            commits: true,
-            explains_itself: false,
-            learner: None,
+            shows_grid: true,
+            marks_committed: true,
+            has_legend_in_headings: false,
+            learner_node: None,
             selected: None,
-            heading: None,
-            ends_at_focus: false,
-            headings: true,
-            grid_width: None,
-            shrinks: false,
-            underlines: true,
-            names_losses: true,
-            next_mark_key: "table.mark-next",
+            highlighted_heading: None,
+            ends_at_grid_focus: false,
+            shows_headings: true,
+            min_grid_width: None,
+            shrinks_entries: false,
+            underlines_changes: true,
+            names_lost_requests: true,
+            next_index_label_key: "table.mark-next",
         }
     }
 
     /// The number of rows that the whole table needs.
     pub fn height(&self) -> u16 {
-        u16::from(self.headings) + self.rows().count() as u16
+        u16::from(self.shows_headings) + self.rows().count() as u16
     }
 
     /// Draws the title and the legend in one row.
@@ -162,7 +162,7 @@ impl<'a> TableView<'a> {
 
     /// Draws the headings and the rows that fit. A further row takes the observations that have no room beside them.
     pub fn draw(&self, painter: &mut Painter<'_>, area: Rect) -> TableAreas {
-        let body = paint::below(area, u16::from(self.headings));
+        let body = paint::below(area, u16::from(self.shows_headings));
         if body.is_empty() {
             return TableAreas::default();
         }
@@ -191,8 +191,12 @@ impl<'a> TableView<'a> {
 
         if rows.len() < nodes.len() {
             draw_scroll_arrows(painter, area, first..first + rows.len(), nodes.len());
-        } else if let Some(name) =
-            self.table.grid.node_heading.as_ref().filter(|_| self.explains_itself && columns.is_empty())
+        } else if let Some(name) = self
+            .table
+            .grid
+            .node_heading
+            .as_ref()
+            .filter(|_| self.has_legend_in_headings && columns.is_empty())
         {
             // A long name takes the margin, so that it does not touch the first heading.
             let name = painter.catalog.format(name);
@@ -200,7 +204,7 @@ impl<'a> TableView<'a> {
             painter.put(area, (area.x + margin, area.y), &name, painter.theme.strong);
         }
 
-        if self.grid { grid::draw(self, painter, area, x, &rows, areas) } else { areas }
+        if self.shows_grid { grid::draw(self, painter, area, x, &rows, areas) } else { areas }
     }
 
     /// The index of the first node that is shown. The table scrolls just far enough for the selected one.
@@ -218,8 +222,9 @@ impl<'a> TableView<'a> {
         rows: &[(&NodeRow, Rect)],
     ) {
         let theme = painter.theme;
-        if self.headings {
-            let style = if self.heading == Some(placed.index) { theme.highlight } else { theme.dim };
+        if self.shows_headings {
+            let style =
+                if self.highlighted_heading == Some(placed.index) { theme.highlight } else { theme.dim };
             painter.put(area, (area.x, area.y), &placed.heading, style);
         }
         for (row, line) in rows {
@@ -232,12 +237,12 @@ impl<'a> TableView<'a> {
 
     /// The style of a value that the last step has changed.
     fn changed_style(&self, usual: Style) -> Style {
-        if self.underlines { usual.bold().underlined() } else { usual.bold() }
+        if self.underlines_changes { usual.bold().underlined() } else { usual.bold() }
     }
 
     fn draw_name(&self, painter: &mut Painter<'_>, line: Rect, row: &NodeRow, columns: usize) {
         let theme = painter.theme;
-        if self.learner == Some(row.id) {
+        if self.learner_node == Some(row.id) {
             painter.clear(line, theme.background.patch(theme.selected).not_bold());
             painter.put(line, (line.x, line.y), theme.glyphs.selected, theme.text);
         }
@@ -266,9 +271,9 @@ impl<'a> TableView<'a> {
             }
         }
 
-        let has_grid = self.grid && self.table.grid.focus > 0;
+        let has_grid = self.shows_grid && self.table.grid.focus > 0;
         let share = (usize::from(table_width) * 7 / 16).min(AMPLE_GRID_WIDTH);
-        let reserved = if has_grid { self.grid_width.map_or(share, usize::from) } else { 0 };
+        let reserved = if has_grid { self.min_grid_width.map_or(share, usize::from) } else { 0 };
         columns.sort_by_key(|placed| (!placed.is_pinned, placed.column.priority));
         keep_fitting(&mut columns, usize::from(table_width).saturating_sub(name_width), reserved);
 
@@ -284,7 +289,7 @@ impl<'a> PlacedColumn<'a> {
         let cells: Vec<String> = column.cells.iter().map(|cell| cell_text(cell, painter)).collect();
         let widest = cells.iter().chain([&heading]).map(|text| width(text)).max().unwrap_or(0);
 
-        let is_pinned = view.heading == Some(index);
+        let is_pinned = view.highlighted_heading == Some(index);
         PlacedColumn { index, column, heading, cells, is_pinned, width: widest.max(column.min_width) + gap }
     }
 }

@@ -14,7 +14,7 @@ pub struct Playback {
 impl Playback {
     /// What the animation shows now.
     pub fn frame(&self) -> AnimationFrame<'_> {
-        self.animation.at(self.time.as_millis() as u64)
+        self.animation.frame_at(self.time.as_millis() as u64)
     }
 
     /// Goes to the end of the animation.
@@ -24,8 +24,8 @@ impl Playback {
 
     /// The diagram at the start of the animation, and the one after each of its rounds.
     pub(crate) fn diagrams(&self) -> Vec<&Diagram> {
-        let mut diagrams = vec![&self.animation.start];
-        diagrams.extend(self.animation.rounds.iter().map(|round| &round.diagram));
+        let mut diagrams = vec![&self.animation.first_diagram];
+        diagrams.extend(self.animation.waves.iter().map(|round| &round.diagram));
         diagrams
     }
 

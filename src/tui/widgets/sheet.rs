@@ -5,10 +5,10 @@
 //! | Role | Text |
 //! |---|---|
 //! | [`TextRole::Important`], [`TextRole::Explanation`] | an important sentence, and an explanation |
-//! | [`TextRole::Earlier`], [`TextRole::Conclusion`] | earlier text, and the conclusion |
+//! | [`TextRole::EarlierText`], [`TextRole::Conclusion`] | earlier text, and the conclusion |
 //! | [`TextRole::OpenOption`] (whether it is selected) | an option of a question that is not answered yet |
 //! | [`TextRole::Answer`] (whether it is correct) | the option that the learner chose |
-//! | [`TextRole::Right`], [`TextRole::OtherOption`] | the right option if that was another one, and the others |
+//! | [`TextRole::CorrectOption`], [`TextRole::OtherOption`] | the right option if that was another one, and the others |
 //! | [`TextRole::Condition`] (whether it is reached) | a condition that the learner has to reach |
 //! | [`TextRole::Message`] (whether it is selected) | a message that the learner can deliver |
 //!
@@ -24,10 +24,10 @@ use ratatui::layout::Rect;
 use ratatui::style::Style;
 
 /// Returns the hue for the name of a node, or 0 if it has none.
-pub type Hue<'a> = &'a dyn Fn(&str) -> u64;
+pub type NodeHueLookup<'a> = &'a dyn Fn(&str) -> u64;
 
 /// For a page without a diagram.
-pub const NO_HUES: Hue<'static> = &|_| NO_HUE;
+pub const NO_HUES: NodeHueLookup<'static> = &|_| NO_HUE;
 /// The hue of ordinary text.
 const NO_HUE: u64 = 0;
 
@@ -37,7 +37,7 @@ const NAME_LEN: usize = 2;
 const MAX_MESSAGE_WIDTH: u16 = 40;
 
 /// Splits a text at the names of nodes. Each part comes with its hue.
-pub fn split_node_names<'t>(text: &'t str, hue: Hue<'_>) -> Vec<(&'t str, u64)> {
+pub fn split_node_names<'t>(text: &'t str, hue: NodeHueLookup<'_>) -> Vec<(&'t str, u64)> {
     let mut parts = Vec::new();
     let mut start = 0;
     for (index, _) in text.match_indices('n') {
@@ -64,9 +64,9 @@ fn node_name_at(text: &str, index: usize) -> Option<&str> {
 }
 
 /// Draws the rows that fit, and records what a click on each does.
-pub fn draw(painter: &mut Painter<'_>, area: Rect, rows: &[SheetRow], hue: Hue<'_>) {
+pub fn draw(painter: &mut Painter<'_>, area: Rect, rows: &[SheetRow], hue: NodeHueLookup<'_>) {
     let theme = painter.theme;
-    let insets = rows.iter().filter(|row| row.role.is_block()).map(|row| row.inset);
+    let insets = rows.iter().filter(|row| row.role.has_own_background()).map(|row| row.indent);
     let key_width = insets.max().unwrap_or(0) as u16;
 
     for (row, line) in rows.iter().zip(area.rows()) {
@@ -75,18 +75,24 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, rows: &[SheetRow], hue: Hue<'
         }
 
         if has_background(row.role) {
-            let is_message = matches!(row.role, TextRole::Message(_));
+            let is_message = matches!(row.role, TextRole::Message { .. });
             let width = if is_message { line.width.min(MAX_MESSAGE_WIDTH) } else { line.width };
             painter.clear(Rect { width, ..line }, row_style(row.role, theme));
         }
         draw_marker(painter, line, key_width, row);
         draw_spans(painter, line, row, hue);
-        painter.click(line, command_of(row));
+        painter.register_click(line, command_of(row));
     }
 }
 
 fn has_background(tone: TextRole) -> bool {
-    matches!(tone, TextRole::OpenOption(_) | TextRole::Answer(_) | TextRole::Right | TextRole::Message(true))
+    matches!(
+        tone,
+        TextRole::OpenOption { .. }
+            | TextRole::Answer { .. }
+            | TextRole::CorrectOption
+            | TextRole::Message { is_selected: true }
+    )
 }
 
 fn row_style(tone: TextRole, theme: Theme) -> Style {
@@ -95,39 +101,43 @@ fn row_style(tone: TextRole, theme: Theme) -> Style {
         TextRole::Conclusion
         | TextRole::Explanation
         | TextRole::Hint
-        | TextRole::Condition(_)
-        | TextRole::BrokenCondition => theme.text,
-        TextRole::Earlier | TextRole::OtherOption | TextRole::Message(false) => theme.dim,
-        TextRole::OpenOption(false) => theme.on(theme.colors.card),
-        TextRole::Answer(false) => theme.on(theme.colors.lost),
-        TextRole::Answer(true) | TextRole::Right => theme.background.patch(theme.success()),
-        TextRole::OpenOption(true) | TextRole::Message(true) => theme.highlight,
+        | TextRole::Condition { .. }
+        | TextRole::ConditionNoLongerMet => theme.text,
+        TextRole::EarlierText | TextRole::OtherOption | TextRole::Message { is_selected: false } => theme.dim,
+        TextRole::OpenOption { is_selected: false } => theme.text_on(theme.colors.card),
+        TextRole::Answer { is_correct: false } => theme.text_on(theme.colors.lost),
+        TextRole::Answer { is_correct: true } | TextRole::CorrectOption => {
+            theme.background.patch(theme.success_bar())
+        }
+        TextRole::OpenOption { is_selected: true } | TextRole::Message { is_selected: true } => {
+            theme.highlight
+        }
     }
 }
 
 fn command_of(row: &SheetRow) -> Option<UiCommand> {
     match row.click {
         Click::None => None,
-        Click::Option(index) => Some(UiCommand::SelectIndex(index)),
-        Click::Message(id) => Some(UiCommand::SelectMessage(id)),
-        Click::Next => Some(UiCommand::NextLesson),
-        Click::Lesson => Some(UiCommand::Open),
-        Click::Exam => Some(UiCommand::Exam),
-        Click::Leave => Some(UiCommand::Close),
+        Click::ChooseOption(index) => Some(UiCommand::SelectIndex(index)),
+        Click::ChooseMessage { id } => Some(UiCommand::SelectMessage(id)),
+        Click::NextLesson => Some(UiCommand::NextLesson),
+        Click::OpenNamedLesson => Some(UiCommand::OpenSelected),
+        Click::OpenExam => Some(UiCommand::OpenExam),
+        Click::LeaveLesson => Some(UiCommand::Close),
     }
 }
 
 /// Draws the text of a row with its markup.
-fn draw_spans(painter: &mut Painter<'_>, line: Rect, row: &SheetRow, hue: Hue<'_>) {
+fn draw_spans(painter: &mut Painter<'_>, line: Rect, row: &SheetRow, hue: NodeHueLookup<'_>) {
     let theme = painter.theme;
     let base = row_style(row.role, theme);
-    let colors_names = !has_background(row.role) && row.role != TextRole::Earlier;
+    let colors_names = !has_background(row.role) && row.role != TextRole::EarlierText;
 
-    let mut x = line.x + row.inset as u16;
+    let mut x = line.x + row.indent as u16;
     for (text, markup) in &row.spans {
         let style = match markup {
             // A key looks like a key cap.
-            TextStyle { key: true, .. } => theme.on(theme.colors.card).bold(),
+            TextStyle { is_key_name: true, .. } => theme.text_on(theme.colors.card).bold(),
             TextStyle { strong: true, .. } | TextStyle { code: true, .. } => base.bold(),
             TextStyle { emphasis: true, .. } => base.patch(theme.text).italic(),
             _ => base,
@@ -150,26 +160,32 @@ fn draw_marker(painter: &mut Painter<'_>, line: Rect, key_width: u16, row: &Shee
     let inset = (line.x + 1, line.y);
 
     // Only the first row of an item has its key, and most marks replace that key.
-    let has_key = !row.key.is_empty();
+    let has_key = !row.key_or_marker.is_empty();
     match row.role {
-        TextRole::OpenOption(false) => {
-            draw_option_key(painter, Rect { width: key_width.saturating_sub(1), ..line }, &row.key)
+        TextRole::OpenOption { is_selected: false } => {
+            draw_option_key(painter, Rect { width: key_width.saturating_sub(1), ..line }, &row.key_or_marker)
         }
-        TextRole::OpenOption(true) | TextRole::OtherOption | TextRole::Message(true) => {
-            painter.put(line, inset, &row.key, base)
-        }
-        TextRole::Hint => painter.put(line, edge, &row.key, theme.strong),
+        TextRole::OpenOption { is_selected: true }
+        | TextRole::OtherOption
+        | TextRole::Message { is_selected: true } => painter.put(line, inset, &row.key_or_marker, base),
+        TextRole::Hint => painter.put(line, edge, &row.key_or_marker, theme.strong),
         // Without an inset, the bar stands in the margin.
-        TextRole::Conclusion if row.inset == 0 => {
+        TextRole::Conclusion if row.indent == 0 => {
             painter.write((line.x.saturating_sub(2), line.y), glyphs.commit_bar, 1, theme.dim)
         }
         TextRole::Conclusion => painter.put(line, edge, glyphs.commit_bar, theme.dim),
-        TextRole::Answer(false) if has_key => painter.put(line, inset, glyphs.no, base),
-        TextRole::Answer(true) | TextRole::Right if has_key => painter.put(line, inset, glyphs.yes, base),
-        TextRole::Condition(true) if has_key => painter.put(line, edge, glyphs.yes, theme.good().bold()),
+        TextRole::Answer { is_correct: false } if has_key => painter.put(line, inset, glyphs.no, base),
+        TextRole::Answer { is_correct: true } | TextRole::CorrectOption if has_key => {
+            painter.put(line, inset, glyphs.yes, base)
+        }
+        TextRole::Condition { is_met: true } if has_key => {
+            painter.put(line, edge, glyphs.yes, theme.good().bold())
+        }
         TextRole::NewRule if has_key => painter.put(line, edge, glyphs.star, theme.key),
-        TextRole::Condition(false) if has_key => painter.put(line, edge, glyphs.follower, theme.strong),
-        TextRole::BrokenCondition if has_key => painter.put(line, edge, glyphs.no, theme.bad),
+        TextRole::Condition { is_met: false } if has_key => {
+            painter.put(line, edge, glyphs.follower, theme.strong)
+        }
+        TextRole::ConditionNoLongerMet if has_key => painter.put(line, edge, glyphs.no, theme.bad),
         _ => return,
     };
 }
@@ -179,7 +195,7 @@ fn draw_option_key(painter: &mut Painter<'_>, area: Rect, key: &str) -> u16 {
     let theme = painter.theme;
     let mut style = theme.strong;
     if theme.has_backgrounds() {
-        style = theme.on(theme.colors.dim);
+        style = theme.text_on(theme.colors.dim);
         painter.clear(area, style);
     }
     painter.put(area, (area.x + 1, area.y), key, style)

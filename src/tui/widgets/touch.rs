@@ -23,18 +23,20 @@ pub mod text;
 pub struct Panel {
     pub screen: ScreenKind,
     /// Identifies the page. The body scrolls back to its top when this changes.
-    pub page: String,
+    #[serde(rename = "page")]
+    pub page_id: String,
     pub title: String,
     /// How far the learner has come.
-    pub position: String,
+    #[serde(rename = "position")]
+    pub progress_text: String,
     /// The button that leaves the screen.
     pub leave: Option<Item>,
     /// The button that opens the menu of further actions.
     pub more: Option<Item>,
-    pub picture: Picture,
+    pub picture: PictureSize,
     /// What a tap anywhere on the picture does.
     #[serde(skip)]
-    pub on_picture: Option<UiCommand>,
+    pub on_picture_tap: Option<UiCommand>,
     /// The contents of the text field, if there is one.
     pub input: Option<String>,
     /// Whether those contents are only a suggestion, which typing replaces.
@@ -44,7 +46,8 @@ pub struct Panel {
     /// Rows of items.
     pub body: Vec<Vec<Item>>,
     /// What the host shows while a button of the body is below its edge.
-    pub more_below: String,
+    #[serde(rename = "more_below")]
+    pub more_below_label: String,
     pub notice: Option<Item>,
     /// Rows of buttons at the bottom.
     pub controls: Vec<Vec<Item>>,
@@ -67,7 +70,7 @@ pub enum ScreenKind {
 /// How much of the screen the picture takes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Picture {
+pub enum PictureSize {
     #[default]
     Hidden,
     Small,
@@ -114,7 +117,8 @@ pub struct Item {
     pub indent: u16,
     pub selected: bool,
     /// Whether it only moves on through a text, so that quick presses are meant even if its label changes.
-    pub reads_on: bool,
+    #[serde(rename = "reads_on")]
+    pub allows_quick_presses: bool,
     /// What a tap performs, in order. A button without commands is disabled.
     #[serde(rename = "enabled", serialize_with = "has_any")]
     pub commands: Vec<UiCommand>,
@@ -172,7 +176,12 @@ impl Item {
     }
 
     /// The button for what a key does now. If it does nothing, the button is disabled and shows the entry `otherwise`.
-    pub fn bound(name: &str, binding: Option<Binding>, otherwise: &str, catalog: &MessageCatalog) -> Item {
+    pub fn for_binding(
+        name: &str,
+        binding: Option<Binding>,
+        otherwise: &str,
+        catalog: &MessageCatalog,
+    ) -> Item {
         match binding {
             Some((label, command)) => Item::button(name, &catalog.format(&label), [command]),
             None => Item::button(name, catalog.get(otherwise), []),
@@ -180,7 +189,7 @@ impl Item {
     }
 
     /// The button that continues or confirms. It is at the bottom right on every screen.
-    pub fn main(label: &str, commands: impl IntoIterator<Item = UiCommand>) -> Item {
+    pub fn main_button(label: &str, commands: impl IntoIterator<Item = UiCommand>) -> Item {
         Item { look: Look::Main, ..Item::button("next", label, commands) }
     }
 }

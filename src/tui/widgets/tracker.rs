@@ -66,7 +66,7 @@ enum Ending {
 const ENDINGS: [Ending; 3] = [Ending::MarkAndReply, Ending::Mark, Ending::LastPhase];
 
 /// Draws the rounds of the lab. Candidates and rivals have short titles, because their cards say the rest.
-pub fn draw_brief(painter: &mut Painter<'_>, area: Rect, rounds: &[&TrackedRound]) {
+pub fn draw_with_short_titles(painter: &mut Painter<'_>, area: Rect, rounds: &[&TrackedRound]) {
     let least = if area.width < LONG_WORD_COLUMNS { Squeeze::ShortWords } else { Squeeze::Nothing };
     let titles = match rounds {
         [only] if only.kind != RoundKind::Election => Wording::Full,

@@ -115,9 +115,10 @@ fn protocol(profile: &'static Profile) -> String {
 
 fn generate(name: &str) -> String {
     match name {
-        "lab keys" => {
-            table(["Key", "Action"], help_lines().map(|line| [code(line.label), text(line.description)]))
-        }
+        "lab keys" => table(
+            ["Key", "Action"],
+            help_lines().map(|line| [code(line.key_label), text(line.description_key)]),
+        ),
         "script commands" => script_commands(),
         "permitted deviations" => {
             let items = synod::conformance::permitted_deviations().iter().map(|key| text(key.to_string()));

@@ -14,7 +14,7 @@ use ratatui::layout::Rect;
 use synod::i18n::Language;
 use synod::storage::settings::Settings;
 use synod::tui::app::{State, address, update, view};
-use synod::tui::theme::{Depth, Theme, ThemeName};
+use synod::tui::theme::{ColorDepth, Theme, ThemeName};
 
 const SCREEN: Rect = Rect::new(0, 0, 80, 24);
 const LESSON_GUIDE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/docs/write-a-lesson.md");
@@ -69,7 +69,7 @@ fn between<'a>(text: &'a str, start: &'a str, end: &'a str) -> impl Iterator<Ite
 }
 
 pub fn open(address: &str) -> State {
-    let theme = Theme::new(ThemeName::Dark, Depth::True, false);
+    let theme = Theme::new(ThemeName::Dark, ColorDepth::True, false);
     let mut state = State { reduced_motion: true, ..State::new(theme, Language::En, Settings::default()) };
     address::open(&mut state, address);
     wait(&mut state);
@@ -84,7 +84,7 @@ fn open_lesson(block: &str, place: &str) -> State {
     let task = place.split_once('/').map_or("", |(_, task)| task);
 
     let mut state = open("");
-    address::open_link(&mut state, file.as_bytes(), task).unwrap();
+    address::open_lesson_link(&mut state, file.as_bytes(), task).unwrap();
     wait(&mut state);
     state
 }
@@ -115,7 +115,7 @@ fn press(state: &mut State, key: &str) {
 fn wait(state: &mut State) {
     // Some work begins only once the screen knows its size.
     draw(state);
-    while let Some(time) = update::wake_in(state) {
+    while let Some(time) = update::time_to_next_tick(state) {
         update::tick(state, time);
     }
 }

@@ -41,7 +41,7 @@ fn said(animation: &Animation) -> Vec<Vec<String>> {
         let lost = if passed.lost { " x" } else { "" };
         format!("{}>{} {}{lost}", message.from, message.to, words.format(&message.label))
     };
-    animation.rounds.iter().map(|round| round.moves.iter().map(one).collect()).collect()
+    animation.waves.iter().map(|round| round.messages.iter().map(one).collect()).collect()
 }
 
 #[test]
@@ -62,8 +62,8 @@ fn a_tally_counts_votes_and_then_copies() {
     let mut run = Run(Session::new(setup).unwrap(), show);
     let mut tally = |lines: &[&str]| {
         run.animate(lines);
-        let tally = run.picture().cards.remove(0).tally.unwrap();
-        (tally.label_key, tally.yes)
+        let tally = run.picture().cards.remove(0).quorum_tally.unwrap();
+        (tally.label_key, tally.agreed)
     };
     assert_eq!(tally(&["fire n1 election"]), ("tally.votes", 1));
     assert_eq!(
@@ -79,9 +79,9 @@ fn a_tally_counts_votes_and_then_copies() {
 fn what_the_diagram_does_not_show_takes_no_time() {
     let mut run = Run::raft(5, &["role"]);
     let animation = run.animate(&["fire n1 election", "settle"]);
-    assert!(animation.rounds.len() <= 3, "{:?}", said(&animation));
+    assert!(animation.waves.len() <= 3, "{:?}", said(&animation));
     let idle = run.animate(&["fire n1 heartbeat", "settle"]);
-    assert_eq!(idle.rounds.len(), 1, "where nothing changes, the last round plays");
+    assert_eq!(idle.waves.len(), 1, "where nothing changes, the last round plays");
 }
 
 #[test]
@@ -89,8 +89,8 @@ fn a_changed_entry_says_what_it_was() {
     let mut run = Run::raft(3, &["role", "term", "log", "commit"]);
     run.animate(&["fire n1 election", "settle", "cut n1 | n2,n3", "request n1 X", "settle"]);
     let apart = run.picture();
-    assert_eq!(apart.groups.len(), 2);
-    assert_eq!(apart.cards[0].row[0].text, "1:X");
+    assert_eq!(apart.partition_groups.len(), 2);
+    assert_eq!(apart.cards[0].table_row[0].text, "1:X");
     let animation = run.animate(&[
         "fire n2 election",
         "settle",
@@ -100,10 +100,10 @@ fn a_changed_entry_says_what_it_was() {
         "fire n2 heartbeat",
         "settle",
     ]);
-    assert!(animation.rounds.len() <= 10, "{}", animation.rounds.len());
-    let lines = change::lines(&apart, &run.picture(), Language::En.catalog());
+    assert!(animation.waves.len() <= 10, "{}", animation.waves.len());
+    let lines = change::changed_node_lines(&apart, &run.picture(), Language::En.catalog());
     assert!(lines[0].starts_with("n1  follower   term 1 → 2   log[1] 1:X → 2:Y"), "{lines:?}");
-    assert!(run.picture().same_state_as(&animation.rounds.last().unwrap().diagram));
+    assert!(run.picture().same_state_as(&animation.waves.last().unwrap().diagram));
 }
 
 #[test]
@@ -113,7 +113,7 @@ fn plain_text_names_the_index_of_a_new_entry_and_who_knows_of_its_commit() {
     let mut changes = |commands: &[&str]| {
         let before = run.picture();
         run.animate(commands);
-        change::lines(&before, &run.picture(), Language::En.catalog())
+        change::changed_node_lines(&before, &run.picture(), Language::En.catalog())
     };
 
     assert_eq!(changes(&["request n1 Y"]), ["n1  log[2] – → 1:Y"]);
@@ -127,10 +127,10 @@ fn plain_text_names_the_index_of_a_new_entry_and_who_knows_of_its_commit() {
 #[test]
 fn going_back_is_visible() {
     let mut run = Run::raft(3, &["role"]);
-    assert_eq!(run.animate(&["fire n1 election", "settle"]).begins, AnimationStart::Here);
+    assert_eq!(run.animate(&["fire n1 election", "settle"]).start_point, AnimationStart::WherePreviousEnded);
     let animation = run.animate(&["back 3", "fire n2 election"]);
-    assert_eq!(animation.begins, AnimationStart::Earlier);
-    assert_eq!(animation.rounds.last().unwrap().diagram, run.picture());
+    assert_eq!(animation.start_point, AnimationStart::EarlierMoment);
+    assert_eq!(animation.waves.last().unwrap().diagram, run.picture());
 }
 
 #[test]
@@ -140,10 +140,10 @@ fn after_going_back_the_animation_skips_the_setup_of_the_scene() {
     let animation =
         run.animate(&["goto 0", "fire n1 election", "settle", "request n1 X", "deliver n1>n2 append"]);
     assert_eq!(
-        (animation.begins, animation.start.cards[0].role_key()),
-        (AnimationStart::Anew, "word.leader")
+        (animation.start_point, animation.first_diagram.cards[0].role_key()),
+        (AnimationStart::NewRun, "word.leader")
     );
-    assert_eq!(animation.rounds.len(), 2, "{:?}", said(&animation));
+    assert_eq!(animation.waves.len(), 2, "{:?}", said(&animation));
 }
 
 #[test]
@@ -151,7 +151,7 @@ fn a_candidate_has_the_votes_that_it_has_heard_of() {
     let mut run = Run::raft(5, &["role", "votes"]);
     let mut count = |lines: &[&str]| {
         run.animate(lines);
-        run.picture().cards.remove(0).tally.unwrap().yes
+        run.picture().cards.remove(0).quorum_tally.unwrap().agreed
     };
     assert_eq!(count(&["fire n1 election", "deliver n1>n2 vote"]), 1, "the answer is on its way");
     assert_eq!(count(&["deliver n2>n1 vote-reply"]), 2);
@@ -214,7 +214,7 @@ fn measurements_have_names_and_units() {
     let spread = Distribution::of(String::from("majority"), &runs, false);
     let words = Language::En.catalog();
     let said = |spread: &Distribution| {
-        format!("{}: {}", chart::name(spread, words), words.format(&chart::bar_label(spread)))
+        format!("{}: {}", chart::variant_name(spread, words), words.format(&chart::bar_label(spread)))
     };
     assert_eq!(said(&spread), "majority: 50–99");
     let spread = Distribution { setting: String::from("ack=majority"), is_time: true, ..spread };

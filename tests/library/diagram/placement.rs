@@ -21,7 +21,7 @@ fn show(run: &Session, names: &[&str]) -> Visibility {
 
 /// The sampled points in time of an animation.
 fn moments(animation: &Animation) -> impl Iterator<Item = AnimationFrame<'_>> {
-    (0..=animation.duration_ms()).step_by(20).map(|time| animation.at(time))
+    (0..=animation.duration_ms()).step_by(20).map(|time| animation.frame_at(time))
 }
 
 #[test]
@@ -44,9 +44,9 @@ fn a_message_changes_its_receiver_when_it_arrives_and_not_before() {
     }
     assert!(seen > 20, "questions were on their way");
     let votes: Vec<usize> =
-        moments(&animation).filter_map(|shot| Some(shot.diagram.cards[2].tally?.yes)).collect();
+        moments(&animation).filter_map(|shot| Some(shot.diagram.cards[2].quorum_tally?.agreed)).collect();
     assert!(votes.is_sorted() && votes.contains(&1) && votes.contains(&2) && votes.contains(&3), "{votes:?}");
-    assert_eq!(animation.at(animation.duration_ms()).diagram, &animation.rounds.last().unwrap().diagram);
+    assert_eq!(animation.frame_at(animation.duration_ms()).diagram, &animation.waves.last().unwrap().diagram);
 }
 
 #[test]
@@ -57,10 +57,10 @@ fn a_sentence_is_revealed_only_as_it_becomes_true() {
     let animation = Animation::with_caption(history, (0, history.cursor()), &show, &says);
     for shot in moments(&animation) {
         let leads = shot.diagram.cards.iter().any(synod::diagram::contents::Card::is_leader);
-        assert!(shot.revealed_chars < 9 || leads, "it leads, says the sentence");
+        assert!(shot.caption_chars < 9 || leads, "it leads, says the sentence");
     }
     assert_eq!(
-        (animation.at(0).revealed_chars, animation.at(animation.duration_ms()).revealed_chars),
+        (animation.frame_at(0).caption_chars, animation.frame_at(animation.duration_ms()).caption_chars),
         (4, usize::MAX),
         "at the end all of it is read"
     );
@@ -76,5 +76,5 @@ fn lost_messages_are_visible() {
     let from = history.path(history.cursor()).len() - 1;
     let animation = Animation::between(history, from, history.cursor(), &show(&run, &["role", "log"]));
     assert!(moments(&animation).any(|shot| shot.flying.iter().any(|(moved, _)| moved.lost)));
-    assert_eq!(animation.at(animation.duration_ms()).lost.len(), 1, "it stays to be seen");
+    assert_eq!(animation.frame_at(animation.duration_ms()).just_lost.len(), 1, "it stays to be seen");
 }

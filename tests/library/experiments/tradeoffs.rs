@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use synod::experiments::tradeoffs::{
     Experiment, Fault, FaultAction, FinishedRun, Kind, Outage, Run, Site, Target, question, questions,
 };
-use synod::explain::why::question::Part;
+use synod::explain::why::question::AnswerPart;
 use synod::i18n::Language;
 use synod::model::{Datum, Facts, NodeId};
 use synod::session::Session;
@@ -20,7 +20,7 @@ fn fault(at: u64, action: FaultAction, target: &str) -> Fault {
 }
 
 fn with_faults(id: &str, faults: &[Fault]) -> [FinishedRun; 2] {
-    Experiment { faults: faults.to_vec(), ..question(id).unwrap().experiment() }.records()
+    Experiment { faults: faults.to_vec(), ..question(id).unwrap().experiment() }.run_both()
 }
 
 /// The experiment of a link, without its last word.
@@ -33,9 +33,9 @@ fn each_conclusion_holds_and_exists_in_both_languages() {
     assert_eq!(questions().len(), 10);
     in_parallel(questions().thin(3), |question| {
         let experiment = question.experiment();
-        let records = experiment.records();
+        let records = experiment.run_both();
         assert_eq!(question.failed_claims(&records), [""; 0], "{}", question.id);
-        assert!(records.iter().all(|record| record.skipped.is_empty()));
+        assert!(records.iter().all(|record| record.skipped_faults.is_empty()));
         assert!(synod::teaching::lesson::lesson(&question.lesson).is_ok());
         assert!(
             synod::teaching::lesson::lesson(&question.id).is_err(),
@@ -45,7 +45,7 @@ fn each_conclusion_holds_and_exists_in_both_languages() {
 
         let [english, chinese] = [Language::En, Language::Zh].map(|language| {
             let conclusion = question.conclusion(&experiment, &records, language).unwrap();
-            for seeds in question.variations.iter().filter_map(|variation| variation.seeds) {
+            for seeds in question.variations.iter().filter_map(|variation| variation.holds_for_seeds) {
                 assert!(conclusion.caveat.contains(&format!(" {seeds} ")), "{}", conclusion.caveat);
             }
             let [a, b] = question.design_names(&experiment, language.catalog());
@@ -65,7 +65,7 @@ fn each_conclusion_holds_and_exists_in_both_languages() {
 fn heavy_the_claims_hold_for_48_of_50_seeds() {
     let failures = in_parallel(questions(), |question| {
         let failed = (1..=50).filter_map(|seed| {
-            let records = Experiment { seed, ..question.experiment() }.records();
+            let records = Experiment { seed, ..question.experiment() }.run_both();
             let claims = question.failed_claims(&records);
             (!claims.is_empty()).then(|| format!("{} with seed {seed}: {claims:?}", question.id))
         });
@@ -83,13 +83,13 @@ fn what_a_conclusion_says_about_other_experiments_holds_as_often_as_it_says() {
             let experiment = variation.experiment(question);
             let holds = |seed: &u64| {
                 variation
-                    .failed_claims(&Experiment { seed: *seed, ..experiment.clone() }.records())
+                    .failed_claims(&Experiment { seed: *seed, ..experiment.clone() }.run_both())
                     .is_empty()
             };
             assert!(holds(&experiment.seed), "{}: {variation:?}", question.id);
             if FULL {
                 let count = (1..=50).filter(holds).count();
-                let expected = variation.seeds.map_or(48..=50, |seeds| seeds..=seeds);
+                let expected = variation.holds_for_seeds.map_or(48..=50, |seeds| seeds..=seeds);
                 assert!(expected.contains(&count), "{}: {count} seeds for {variation:?}", question.id);
             }
         }
@@ -101,7 +101,9 @@ fn single_changes(original: &Experiment) -> Vec<(usize, Experiment)> {
     let mut changes = Vec::new();
     for (index, design) in original.designs.iter().enumerate() {
         for setting in design.settings() {
-            for value in design.values(setting).into_iter().filter(|value| *value != design.get(setting)) {
+            for value in
+                design.offered_values(setting).into_iter().filter(|value| *value != design.get(setting))
+            {
                 let mut changed = original.clone();
                 changed.designs[index].set(setting, &value).unwrap();
                 changes.push((index, changed.clone()));
@@ -131,10 +133,10 @@ fn no_change_of_a_setting_escapes_a_fault_or_fails_without_a_reason() {
         let waits_for_all = design.protocol() == "passive" && !design.can_lose_writes();
 
         // Two nodes elect no second leader that could be killed.
-        assert!(record.skipped.is_empty() || lacks_majority, "{link}");
+        assert!(record.skipped_faults.is_empty() || lacks_majority, "{link}");
         assert!(record.figures.unanswered == 0 || lacks_majority || waits_for_all, "{link}");
-        assert!(record.figures.lost == 0 || design.can_lose_writes(), "{link}");
-        assert!(record.figures.stale == 0 || design.can_read_stale(), "{link}");
+        assert!(record.figures.lost_writes == 0 || design.can_lose_writes(), "{link}");
+        assert!(record.figures.stale_reads == 0 || design.can_read_stale(), "{link}");
     });
 }
 
@@ -198,9 +200,9 @@ fn check_figures(record: &FinishedRun, original: &Session) {
         let writes = confirmed.iter().filter(|(command, _)| (from..until).contains(&(sent(command) + 5)));
         median(writes.map(|(command, at)| at - sent(command)).collect())
     };
-    assert_eq!(figures.write, median_write(0, 6000));
-    for period in figures.after.iter().chain([&figures.before]) {
-        assert_eq!(period.write, median_write(period.from, period.until));
+    assert_eq!(figures.median_write_ms, median_write(0, 6000));
+    for period in figures.after_each_fault.iter().chain([&figures.before_faults]) {
+        assert_eq!(period.median_write_ms, median_write(period.from, period.until));
     }
 
     let mut stale = Vec::new();
@@ -212,25 +214,28 @@ fn check_figures(record: &FinishedRun, original: &Session) {
         read_replies.push(reply.received_at.time + 5);
         read_latencies.push(reply.received_at.time - read.made_at.time + 10);
     }
-    assert_eq!(figures.stale, stale.len());
-    assert_eq!(figures.before.stale, stale.iter().filter(|time| **time < figures.before.until).count());
+    assert_eq!(figures.stale_reads, stale.len());
+    assert_eq!(
+        figures.before_faults.stale_reads,
+        stale.iter().filter(|time| **time < figures.before_faults.until).count()
+    );
     assert!(stale.is_empty() || clients.violation.is_some(), "the linearizability check disagrees");
 
     if record.requests[0].command.starts_with('x') {
         assert_eq!(figures.unanswered, 116 - confirmed.len());
         check_gaps(record, 200, confirmed.values().copied());
     } else if let Some(first) = record.requests.iter().find(|request| request.kind == Kind::Read) {
-        let reads = 120 - first.time() as usize / 50;
+        let reads = 120 - first.first_arrival_ms() as usize / 50;
         assert_eq!(figures.unanswered, reads - read_replies.len());
-        check_gaps(record, first.time(), read_replies.into_iter());
+        check_gaps(record, first.first_arrival_ms(), read_replies.into_iter());
     }
     // An attempt at a dead node leaves no trace in the run.
     if !original.script().contains("crash") {
-        assert_eq!(figures.read, median(read_latencies));
+        assert_eq!(figures.median_read_ms, median(read_latencies));
     }
 
     let kept = writes_after_repair(replay);
-    assert_eq!(figures.lost, confirmed.keys().filter(|command| !kept.contains(*command)).count());
+    assert_eq!(figures.lost_writes, confirmed.keys().filter(|command| !kept.contains(*command)).count());
 }
 
 /// Looks up the silence around each millisecond.
@@ -250,10 +255,10 @@ fn check_gaps(record: &FinishedRun, start: u64, replies: impl Iterator<Item = u6
         Some(longest)
     };
 
-    assert_eq!(record.figures.gap, longest(0, 6500));
-    for period in &record.figures.after {
+    assert_eq!(record.figures.longest_gap_ms, longest(0, 6500));
+    for period in &record.figures.after_each_fault {
         let until = if period.until == 6000 { 6500 } else { period.until };
-        assert_eq!(period.gap, longest(period.from, until), "{period:?}");
+        assert_eq!(period.longest_gap_ms, longest(period.from, until), "{period:?}");
     }
 }
 
@@ -291,7 +296,7 @@ fn edit(experiment: &mut Experiment, random: &mut Rng) {
     if random.below(3) == 0 {
         let design = &mut experiment.designs[random.below(2)];
         let setting = random.one_of(&design.settings());
-        design.set(setting, &random.one_of(&design.values(setting))).unwrap();
+        design.set(setting, &random.one_of(&design.offered_values(setting))).unwrap();
         return;
     }
 
@@ -321,10 +326,11 @@ fn under_random_edits_runs_end_with_true_figures_and_only_the_announced_failures
             assert!(run.advance(200_000), "seed {seed} does not end");
             let (record, session) = run.finish();
             check_figures(&record, &session);
-            assert!(design.can_lose_writes() || record.figures.lost == 0, "seed {seed}");
-            assert!(design.can_read_stale() || record.figures.stale == 0, "seed {seed}");
-            let explained = record.requests.iter().filter_map(|request| record.why_lost(request, design));
-            assert_eq!(explained.count(), record.figures.lost, "seed {seed}");
+            assert!(design.can_lose_writes() || record.figures.lost_writes == 0, "seed {seed}");
+            assert!(design.can_read_stale() || record.figures.stale_reads == 0, "seed {seed}");
+            let explained =
+                record.requests.iter().filter_map(|request| record.lost_write_question(request, design));
+            assert_eq!(explained.count(), record.figures.lost_writes, "seed {seed}");
         }
     });
 }
@@ -332,7 +338,7 @@ fn under_random_edits_runs_end_with_true_figures_and_only_the_announced_failures
 #[test]
 fn killing_an_asynchronous_primary_loses_the_write_in_flight() {
     let records = with_faults("wait-or-not", &[fault(2000, FaultAction::Kill, "leader")]);
-    assert_eq!(records.map(|record| record.figures.lost), [1, 0]);
+    assert_eq!(records.map(|record| record.figures.lost_writes), [1, 0]);
 }
 
 #[test]
@@ -341,15 +347,15 @@ fn a_fault_that_is_impossible_in_one_run_still_happens_in_the_other() {
     let kill = fault(0, FaultAction::Kill, "leader");
     let [primary_backup, raft] = with_faults("wait-or-not", &[kill]);
 
-    assert!(primary_backup.skipped.is_empty() && primary_backup.requests[0].tried.len() > 1);
-    assert_eq!(raft.skipped[0].0, kill);
-    assert_eq!(Language::En.catalog().format(&raft.skipped[0].1), "There is no leader.");
+    assert!(primary_backup.skipped_faults.is_empty() && primary_backup.requests[0].tried_nodes.len() > 1);
+    assert_eq!(raft.skipped_faults[0].0, kill);
+    assert_eq!(Language::En.catalog().format(&raft.skipped_faults[0].1), "There is no leader.");
 }
 
 #[test]
 fn a_healthy_write_costs_an_update_and_a_heartbeat_for_each_backup_with_their_replies() {
     let [primary_backup, _] = with_faults("wait-or-not", &[]);
-    assert_eq!(primary_backup.figures.messages, Some(8));
+    assert_eq!(primary_backup.figures.messages_per_write, Some(8));
 }
 
 #[test]
@@ -357,25 +363,25 @@ fn a_healthy_write_costs_an_update_and_a_heartbeat_for_each_backup_with_their_re
 fn after_a_crash_the_gap_follows_the_election_whichever_nodes_are_dead() {
     for dead in ["n1.n2.n3", "n1.n6.n7"] {
         for record in
-            edited(&format!("more-nodes/seed=2/a.nodes=7/a.timeouts=60..120/2000=kill-{dead}")).records()
+            edited(&format!("more-nodes/seed=2/a.nodes=7/a.timeouts=60..120/2000=kill-{dead}")).run_both()
         {
             let [(Outage::NoLeader, election)] = record.outages[..] else { panic!("{:?}", record.outages) };
-            assert!(record.figures.gap.unwrap() < election.length() + 120, "{:?}", record.figures);
+            assert!(record.figures.longest_gap_ms.unwrap() < election.length() + 120, "{:?}", record.figures);
         }
     }
 }
 
 #[test]
 fn redirects_do_not_trap_the_client_in_a_minority() {
-    let [_, seven] = edited("more-nodes/2000=isolate-n1.n2").records();
+    let [_, seven] = edited("more-nodes/2000=isolate-n1.n2").run_both();
     assert_eq!(seven.figures.unanswered, 0);
 }
 
 #[test]
 fn a_lease_saves_the_round_trip_and_a_local_read_goes_to_a_follower() {
-    let [lease, local] = edited("leader-reads/a.read=lease/b.read=local").records();
-    assert_eq!((lease.figures.read, lease.figures.stale), (Some(10), 0));
-    assert!(local.figures.stale > 30);
+    let [lease, local] = edited("leader-reads/a.read=lease/b.read=local").run_both();
+    assert_eq!((lease.figures.median_read_ms, lease.figures.stale_reads), (Some(10), 0));
+    assert!(local.figures.stale_reads > 30);
 }
 
 #[test]
@@ -399,13 +405,13 @@ fn a_lost_write_has_its_own_causes_in_order_of_time() {
     ];
     for (link, command, causes) in cases {
         let experiment = edited(link);
-        let [record, _] = experiment.records();
+        let [record, _] = experiment.run_both();
         let write = record.requests.iter().find(|write| &*write.command == command).unwrap();
-        let answer = record.why_lost(write, &experiment.designs[0]).unwrap().parts;
+        let answer = record.lost_write_question(write, &experiment.designs[0]).unwrap().answer_parts;
 
         assert_eq!(answer.len(), causes.len(), "{answer:?}");
         for (part, cause) in answer.iter().zip(causes) {
-            let Part::Sentence(text) = part else { panic!("{part:?}") };
+            let AnswerPart::Sentence(text) = part else { panic!("{part:?}") };
             assert!(Language::En.catalog().format(text).contains(cause), "{text:?}");
         }
     }

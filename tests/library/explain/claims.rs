@@ -94,7 +94,7 @@ fn why_not_questions(run: &Run) -> Vec<NonEvent> {
             };
             lists = lists.iter().flat_map(longer).collect();
         }
-        all.extend(lists.into_iter().map(|values| NonEvent::Question(known, values)));
+        all.extend(lists.into_iter().map(|values| NonEvent::ProtocolQuestion(known, values)));
     }
     all
 }
@@ -105,22 +105,24 @@ fn why_questions(run: &Run) -> Vec<Subject> {
     let entries = profile.log_field.into_iter().flat_map(|log| (1..=3).map(|index| log.index(index)));
     let parts: Vec<_> = profile.why_fields().map(|field| field.whole()).chain(entries).collect();
     let parts =
-        facts.config.node_ids().flat_map(|node| parts.iter().map(move |part| Subject::Part(node, *part)));
+        facts.config.node_ids().flat_map(|node| parts.iter().map(move |part| Subject::Field(node, *part)));
     let messages = run.sent().step_by(7).map(|message| Subject::Message(message.id()));
-    let requests = (1..=facts.clients.len() + 1).map(Subject::Answer);
-    let chosen = profile.facts.iter().any(|fact| fact.signature.name == "chosen").then_some(Subject::Chosen);
+    let requests = (1..=facts.clients.len() + 1).map(|request| Subject::ClientReply { request });
+    let chosen =
+        profile.facts.iter().any(|fact| fact.signature.name == "chosen").then_some(Subject::ChosenValues);
     let nodes = facts.config.node_ids().map(Subject::Node);
-    let violations = facts.safety.violations.iter().map(|violation| Subject::Guarantee(violation.guarantee));
+    let violations = facts.safety.violations.iter().map(|violation| Subject::Violation(violation.guarantee));
     parts.chain(nodes).chain(messages).chain(requests).chain(chosen).chain(violations).collect()
 }
 
 fn answers(run: &Run) -> Vec<(Question, Vec<UiText>)> {
     let (facts, mut past) = (run.session.facts(), CausalHistory::new(run.session.history()));
-    let mut all = vec![(Question::Health, health::at(run.session.cluster(), run.session.cluster().time()))];
+    let mut all =
+        vec![(Question::Health, health::summary_at(run.session.cluster(), run.session.cluster().time()))];
     for question in why_not_questions(run) {
         let sentences = question.answer(&mut past, &facts).sentences;
         assert!(!sentences.is_empty(), "no answer to `{question}` after\n{}", run.session.script());
-        let NonEvent::Question(known, values) = question else { continue };
+        let NonEvent::ProtocolQuestion(known, values) = question else { continue };
         trials::check_first_obstacle(run, known.name, &values, &sentences);
         losses::check_wipe_is_named(run, known.name, &values, &sentences);
         // In Raft, both words ask the same.
@@ -131,9 +133,12 @@ fn answers(run: &Run) -> Vec<(Question, Vec<UiText>)> {
         let sentences = subject
             .answer(&mut past, &facts)
             .map_or_else(|error| vec![error.message], |answer| answer.sentences);
-        let request =
-            if let Subject::Answer(number) = subject { facts.clients.get(number - 1) } else { None };
-        if let Subject::Guarantee(id) = subject {
+        let request = if let Subject::ClientReply { request: number } = subject {
+            facts.clients.get(number - 1)
+        } else {
+            None
+        };
+        if let Subject::Violation(id) = subject {
             check_bug_is_named(run, id, &sentences);
         }
 
@@ -150,7 +155,9 @@ fn answers(run: &Run) -> Vec<(Question, Vec<UiText>)> {
             .into_iter()
             .find(|it| it.answer(&mut past, &facts).sentences == sentences);
         all.push(match awaited {
-            Some(NonEvent::Question(known, values)) => (Question::WhyNot(known.name, values), sentences),
+            Some(NonEvent::ProtocolQuestion(known, values)) => {
+                (Question::WhyNot(known.name, values), sentences)
+            }
             _ => (Question::Why(subject), sentences),
         });
     }
@@ -165,7 +172,9 @@ fn possibly_awaited(request: &Request, run: &Run) -> Vec<NonEvent> {
         _ => request.node.into(),
     };
     let known = run.now().profile.why_not.iter().filter(|known| !["lead", "win"].contains(&known.name));
-    known.map(|known| NonEvent::Question(known, known.parameters.iter().map(argument).collect())).collect()
+    known
+        .map(|known| NonEvent::ProtocolQuestion(known, known.parameters.iter().map(argument).collect()))
+        .collect()
 }
 
 /// If only an injected bug can explain a violation, the answer begins with it.
@@ -246,7 +255,7 @@ impl Results {
                 self.record(&text.key, is_action && holds == Some(true), || {
                     let problem = if holds.is_some() { "false" } else { "no check" };
                     let asked = match &question {
-                        Question::Why(Subject::Part(node, part)) => {
+                        Question::Why(Subject::Field(node, part)) => {
                             format!("why {} {node} {:?}", part.field.why_name, part.selector)
                         }
                         other => format!("{other:?}"),

@@ -186,6 +186,6 @@ fn a_search_that_was_stopped_does_not_report_that_nothing_exists() {
     let bounds = search::default_bounds_from(session.cluster());
     let mut search = Search::new(session.cluster(), "violated|length > 0", &bounds, 1).unwrap();
     assert_eq!(search.advance(1).unwrap().end, None);
-    let answer = search.report().answer(&MessageCatalog::from_entries(""));
+    let answer = search.report().result_sentence(&MessageCatalog::from_entries(""));
     assert!(answer.starts_with("search.incomplete"), "{answer}");
 }

@@ -23,9 +23,13 @@ fn every_rule_and_every_bug_belongs_to_a_line_and_lines_name_nothing_else() {
         let rules: BTreeSet<&str> = code.lines().flat_map(|(_, line)| &line.rules).map(|it| &**it).collect();
         assert_eq!(rules, profile.rules.iter().map(|rule| rule.name).collect(), "{}", profile.name);
         let bugs: BTreeSet<&str> =
-            code.lines().flat_map(|(_, line)| &line.changes).map(|it| &*it.bug).collect();
+            code.lines().flat_map(|(_, line)| &line.bug_changes).map(|it| &*it.bug).collect();
         assert_eq!(bugs, profile.bugs().map(|bug| bug.name).collect(), "{}", profile.name);
-        let options = code.handlers.iter().map(|it| it.option()).chain(code.lines().map(|it| it.1.option()));
+        let options = code
+            .handlers
+            .iter()
+            .map(|it| it.required_option())
+            .chain(code.lines().map(|it| it.1.required_option()));
         for option in options.filter_map(|option| option.split('=').next()).filter(|name| !name.is_empty()) {
             assert!(profile.options.iter().any(|known| known.name == option), "{option}");
         }
@@ -37,7 +41,7 @@ fn every_message_and_timer_has_one_handler() {
     for profile in profiles() {
         let messages = profile.message_kinds.iter().map(|kind| format!("receive {}", kind.script_name));
         for event in messages.chain(profile.timers.iter().map(|timer| format!("fire {}", timer.name))) {
-            let handlers = Pseudocode::of(profile).handlers.iter().filter(|it| it.on.contains(&event));
+            let handlers = Pseudocode::of(profile).handlers.iter().filter(|it| it.events.contains(&event));
             assert_eq!(handlers.count(), 1, "{}: {event}", profile.name);
         }
     }
@@ -86,9 +90,12 @@ fn check(session: &Session, step: &Step, marked: &mut BTreeSet<String>) {
     let (profile, config) = (session.cluster().profile(), session.cluster().config());
     let code = Pseudocode::of(profile);
     let trace = code.trace(step, profile, config);
-    assert_eq!(trace.unexplained, [""; 0], "{}: {:?}", session.setup().cluster_command(), step.event);
-    assert!(step.reasons.is_empty() || !trace.marks.is_empty() || !trace.bugs.is_empty(), "{step:?}");
-    for mark in trace.marks {
+    assert_eq!(trace.rules_without_line, [""; 0], "{}: {:?}", session.setup().cluster_command(), step.event);
+    assert!(
+        step.reasons.is_empty() || !trace.executed_lines.is_empty() || !trace.bugs_by_handler.is_empty(),
+        "{step:?}"
+    );
+    for mark in trace.executed_lines {
         let line = &code.handlers[mark.line.0].lines[mark.line.1];
         marked.insert(code.line_key(line));
         let note = code.note_key(line);

@@ -5,7 +5,7 @@ use crate::common::program;
 use crate::screen::harness::{app, lab, screen, session};
 use synod::catalog::PROTOCOLS;
 use synod::explain::why::CausalHistory;
-use synod::explain::why::question::{self, Focus, Part};
+use synod::explain::why::question::{self, AnswerPart, ScreenContext};
 use synod::i18n::Language;
 use synod::model::{Event, InjectedBug, NodeId, UiText};
 use synod::session::{Outcome, Session};
@@ -40,12 +40,17 @@ fn headline(session: Session) -> Vec<UiText> {
 /// The answers of `w` about the last step.
 fn answers(session: &Session) -> String {
     let facts = session.facts();
-    let focus = Focus { first_step: facts.step, node: NodeId::FIRST, message: None };
-    let is_about_step = |part: &Part| matches!(part, Part::Action { step, .. } if *step == facts.step);
+    let focus = ScreenContext {
+        first_explained_step: facts.step,
+        selected_node: NodeId::FIRST,
+        selected_message: None,
+    };
+    let is_about_step =
+        |part: &AnswerPart| matches!(part, AnswerPart::WhyAction { step, .. } if *step == facts.step);
 
     let mut sentences = Vec::new();
     for question in question::all(session.history(), &facts, focus) {
-        if question.parts.iter().any(is_about_step) {
+        if question.answer_parts.iter().any(is_about_step) {
             sentences.extend(english(
                 &question.answer(&mut CausalHistory::new(session.history()), &facts).sentences,
             ));

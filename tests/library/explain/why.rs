@@ -60,7 +60,7 @@ fn the_overwritten_entry_of_figure_8_goes_back_to_the_election_that_made_it_poss
     assert!(rules(&mut past, overwrites).contains(&"delete-conflict"));
     assert_eq!(rules(&mut past, elected), ["majority-of-votes"]);
     // The first cause of each event leads from refusal to refusal, each of which caused the next attempt.
-    let first = |past: &mut CausalHistory<'_>, number: u64| past.causes(number)[0].cause;
+    let first = |past: &mut CausalHistory<'_>, number: u64| past.causes(number)[0].cause_step;
     let mut walked = vec![overwrites];
     while *walked.last().unwrap() != elected {
         let next = first(&mut past, *walked.last().unwrap());
@@ -70,7 +70,7 @@ fn the_overwritten_entry_of_figure_8_goes_back_to_the_election_that_made_it_poss
     assert_eq!(walked.len(), 4, "{followed:?}");
     assert_eq!((followed[1][0], followed[2][0]), ("back-up", "entry-differs"));
     // The election depends on votes for the more up-to-date log, and that on the entry of term 3.
-    let (chain, more) = past.chain(overwrites, 100);
+    let (chain, more) = past.transitive_causes(overwrites, 100);
     assert_eq!(more, 0);
     let numbers: Vec<u64> = chain.iter().map(|(number, _)| *number).collect();
     let of = |rule: &'static str, past: &mut CausalHistory<'_>| {
@@ -112,7 +112,7 @@ fn ask_all(session: &Session) {
             );
         }
     }
-    for word in Subject::words(facts.profile) {
+    for word in Subject::first_words(facts.profile) {
         for node in ["n1", "n2"] {
             let text = if word == "entry" { format!("{word} {node} 1") } else { format!("{word} {node}") };
             let Ok(subject) = Subject::parse(CommandWords::new(&text, 1), &session.grammar(), &past) else {
@@ -133,22 +133,25 @@ fn links_are_true(session: &Session) {
     let mut past = CausalHistory::new(session.history());
     for number in 1..=past.current_step_number() {
         for link in past.causes(number) {
-            assert!(link.cause < number && link.effect == number, "{link:?}");
+            assert!(link.cause_step < number && link.effect_step == number, "{link:?}");
             match link.location {
-                _ if link.cause == 0 => {}
+                _ if link.cause_step == 0 => {}
                 None => {
                     let message = past.step(number).unwrap().message.clone().unwrap();
-                    let sent = past.step(link.cause).unwrap().sent.clone();
+                    let sent = past.step(link.cause_step).unwrap().sent.clone();
                     assert!(sent.iter().any(|other| other.id() == message.id()), "{link:?}");
                 }
                 Some(place) => {
-                    assert!(past.wrote(link.cause, place), "{link:?}");
-                    let later = (link.cause + 1..number).find(|later| past.wrote(*later, place));
+                    assert!(past.wrote(link.cause_step, place), "{link:?}");
+                    let later = (link.cause_step + 1..number).find(|later| past.wrote(*later, place));
                     assert!(later.is_none(), "{link:?} but {later:?}");
                 }
             }
-            let back = past.effects(link.cause);
-            assert!(link.cause == 0 || number - link.cause > 256 || back.contains(&link), "{link:?}");
+            let back = past.effects(link.cause_step);
+            assert!(
+                link.cause_step == 0 || number - link.cause_step > 256 || back.contains(&link),
+                "{link:?}"
+            );
         }
     }
 }
@@ -194,7 +197,7 @@ proptest! {
 fn led_to(session: &Session, question: &str) -> Vec<String> {
     let number = why(session, question).evidence_steps[0];
     let mut past = CausalHistory::new(session.history());
-    let chain = past.chain(number, 100).0;
+    let chain = past.transitive_causes(number, 100).0;
     let line = |(number, _): &(u64, _)| Some(past.timeline.moment(*number)?.command.to_string());
     chain.iter().filter_map(line).collect()
 }

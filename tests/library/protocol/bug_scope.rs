@@ -50,11 +50,11 @@ fn compare(from: &dyn Simulation, event: &Event, bug: &'static InjectedBug) -> R
     let (profile, code) = (from.profile(), Pseudocode::of(from.profile()));
     let [actual, correct] = [&wrong, &right].map(|step| code.trace(step, profile, from.config()));
     if state == expected || matches!(event, Event::Crash(_)) {
-        return Ok(!actual.bugs.is_empty());
+        return Ok(!actual.bugs_by_handler.is_empty());
     }
     let rules = |step: &Step| step.reasons.iter().map(|reason| reason.rule.name).collect::<Vec<_>>();
     let fail = |what: &str| Err(format!("{what}: {:?} instead of {:?}", rules(&wrong), rules(&right)));
-    let changes = |id: &LineId| code.handlers[id.0].lines[id.1].change(bug.name).is_some();
+    let changes = |id: &LineId| code.handlers[id.0].lines[id.1].change_by_bug(bug.name).is_some();
     let is_reached = |(handler, number): LineId| {
         let lines = &code.handlers[handler].lines;
         let is_exit = |at: usize| {
@@ -62,20 +62,23 @@ fn compare(from: &dyn Simulation, event: &Event, bug: &'static InjectedBug) -> R
             text.split([' ', ';', ':']).any(|word| EXITS.contains(&word))
         };
         // A line that is only added comes after the one that it belongs to.
-        let end = number + usize::from(lines[number].change(bug.name).is_some_and(|change| !change.removes));
-        let has_left =
-            correct.marks.iter().any(|it| it.line.0 == handler && it.line.1 < end && is_exit(it.line.1));
-        (actual.includes(handler) || correct.includes(handler)) && !has_left
+        let end = number
+            + usize::from(lines[number].change_by_bug(bug.name).is_some_and(|change| !change.removes_line));
+        let has_left = correct
+            .executed_lines
+            .iter()
+            .any(|it| it.line.0 == handler && it.line.1 < end && is_exit(it.line.1));
+        (actual.ran_handler(handler) || correct.ran_handler(handler)) && !has_left
     };
     if !code.lines().any(|(id, _)| changes(&id) && is_reached(id)) {
         return fail("it acts before its line is reached");
     }
-    let skipped = correct.marks.iter().map(|mark| mark.line).find(|id| {
+    let skipped = correct.executed_lines.iter().map(|mark| mark.line).find(|id| {
         let line = &code.handlers[id.0].lines[id.1];
         let is_named =
             code.lines().any(|(id, it)| changes(&id) && it.rules.iter().any(|it| line.has_rule(it)));
         let below = (0..id.1).any(|above| changes(&(id.0, above)));
-        below && !is_named && !actual.marks.iter().any(|mark| mark.line == *id)
+        below && !is_named && !actual.executed_lines.iter().any(|mark| mark.line == *id)
     });
     match skipped.filter(|_| !wrong.sent.is_empty() && sent(&wrong) == sent(&right)) {
         Some(id) if !LIMITED.contains(&(bug.name, &code.handlers[id.0].lines[id.1].id)) => {

@@ -41,20 +41,20 @@ fn runs(protocol: &str, name: &str) -> Vec<Vec<String>> {
 /// unless it has cost the cluster its majority.
 fn verdict(session: &Session) -> &'static str {
     let bounds = Bounds { states: Some(200_000), ..search::dead_end_bounds_from(session.cluster()) };
-    let mut search = Search::dead_end(session.cluster(), &bounds, 1).unwrap();
+    let mut search = Search::for_dead_end(session.cluster(), &bounds, 1).unwrap();
     search.advance(u64::MAX).unwrap();
     let report = search.report();
-    let answer = report.answer(&MessageCatalog::from_entries(""));
+    let answer = report.result_sentence(&MessageCatalog::from_entries(""));
     let has_key = |key: &str| answer.starts_with(&format!("search.{key}"));
     match &report.verdict {
-        DeadEndVerdict::Alive(events) if events.is_empty() && has_key("reached") => "reached",
-        DeadEndVerdict::Alive(events) if !events.is_empty() && has_key("alive") => "alive",
-        DeadEndVerdict::Dead if has_key("dead") => "dead",
+        DeadEndVerdict::CanProgress(events) if events.is_empty() && has_key("reached") => "reached",
+        DeadEndVerdict::CanProgress(events) if !events.is_empty() && has_key("alive") => "alive",
+        DeadEndVerdict::DeadEnd if has_key("dead") => "dead",
         DeadEndVerdict::StuckDuringOutage(_) if has_key("stuck") => "stuck",
         DeadEndVerdict::StuckDuringOutage(_) if has_key("no-progress") => "stuck within the bounds",
         DeadEndVerdict::UnavailableDuringOutage(_) if has_key("closed") => "closed",
         DeadEndVerdict::UnavailableDuringOutage(_) if has_key("no-progress") => "closed within the bounds",
-        DeadEndVerdict::Idle if has_key("idle") => "idle",
+        DeadEndVerdict::NoPendingRequest if has_key("idle") => "idle",
         DeadEndVerdict::Unknown if has_key("unknown") => "unknown",
         verdict => panic!("{verdict:?} is reported as {answer}"),
     }

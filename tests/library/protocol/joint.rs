@@ -177,8 +177,8 @@ fn is_reachable(from: &Session, condition: &str) -> bool {
     }
     let mut search = Search::new(from.cluster(), condition, &bounds, 1).unwrap();
     let end = search.advance(u64::MAX).unwrap().end;
-    assert!(search.found().is_some() || end == Some(SearchEnd::Exhausted), "{end:?}");
-    search.found().is_some()
+    assert!(search.found_events().is_some() || end == Some(SearchEnd::Exhausted), "{end:?}");
+    search.found_events().is_some()
 }
 
 #[test]

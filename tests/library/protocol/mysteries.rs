@@ -24,9 +24,9 @@ struct Ran {
 /// Plays the start of a lesson and its solution on a cluster, skipping impossible commands.
 fn ran(lesson: &Lesson, setup: &Setup) -> Ran {
     let (mut session, mut ran) = (Session::new(setup.clone()).unwrap(), Ran::default());
-    let act = lesson.tasks.iter().find(|task| task.kind == TaskKind::Act).unwrap();
+    let act = lesson.tasks.iter().find(|task| task.kind == TaskKind::Exercise).unwrap();
     let way = act.beats.iter().flat_map(|beat| &beat.commands);
-    for line in lesson.start.iter().chain(way) {
+    for line in lesson.setup_commands.iter().chain(way) {
         let done = session.read(line.source.get_ref(), &mut |step| {
             ran.broke.extend(step.violations.iter().map(|broken| broken.guarantee));
         });

@@ -28,7 +28,9 @@ fn in_flight(session: &Session) -> Vec<String> {
 
 fn tracker(session: &Session) -> &'static str {
     let history = session.history();
-    match overview::between(history, history.cursor(), None, &session.facts(), None).rounds[0].state {
+    match overview::after_step_from_facts(history, history.cursor(), None, &session.facts(), None).rounds[0]
+        .state
+    {
         RoundState::Done => "done",
         RoundState::Stuck(_) => "blocked",
         _ => "running",

@@ -129,7 +129,7 @@ impl Coverage {
         };
         let Ok(answer) = answer else { return };
         answer.sentences.iter().for_each(|sentence| self.hear(sentence));
-        let links = answer.evidence_steps.first().map(|number| past.chain(*number, usize::MAX).0);
+        let links = answer.evidence_steps.first().map(|number| past.transitive_causes(*number, usize::MAX).0);
         links.iter().flatten().flat_map(|(_, links)| links).for_each(|link| self.hear(&link.description));
     }
 

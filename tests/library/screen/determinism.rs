@@ -20,7 +20,7 @@ fn unfinished_work_shows_the_same_progress_every_time() {
                 app.tick(Duration::ZERO);
                 frames.push(screen(&mut app, WIDE));
             }
-            assert!(lab(&app).is_searching() || lab(&app).is_running(), "{keys}");
+            assert!(lab(&app).is_searching() || lab(&app).is_command_running(), "{keys}");
             frames
         });
         assert_ne!(first[0], first[1], "{keys}");

@@ -48,7 +48,7 @@ pub fn press(state: &mut State, keys: &str) {
 fn needs_no_frame(state: &State, input: Input<'_>) -> bool {
     let is_in_lab = match state.screens.top() {
         Screen::Lab(_) => true,
-        Screen::Overlay(_) => matches!(state.screens.full(), Screen::Lab(_)),
+        Screen::Overlay(_) => matches!(state.screens.full_screen(), Screen::Lab(_)),
         _ => false,
     };
     let ignores_layout = match input {
@@ -183,7 +183,7 @@ pub fn item_index(state: &State, wanted: &str) -> usize {
 #[track_caller]
 pub fn item_key(state: &State, label: &str) -> Option<KeyEvent> {
     let item = menu(state).visible_items()[item_index(state, label)];
-    if menu(state).input.is_some() { None } else { key(item.key) }
+    if menu(state).filter_input.is_some() { None } else { key(item.key) }
 }
 
 /// Chooses an item by its key if it has one, and otherwise with the arrows and `enter`.

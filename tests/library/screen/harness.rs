@@ -16,10 +16,10 @@ use synod::model::{Event, NodeId};
 use synod::session::Session;
 use synod::storage::settings::Settings;
 use synod::tui::app::lab_host;
-use synod::tui::app::{Flow, State, update, view};
+use synod::tui::app::{LoopRequest, State, update, view};
 use synod::tui::lab::Lab;
-use synod::tui::lab::keys::ROWS;
-use synod::tui::theme::{Depth, Theme, ThemeName};
+use synod::tui::lab::keys::ACTION_ROWS;
+use synod::tui::theme::{ColorDepth, Theme, ThemeName};
 use synod::tui::widgets::torn::forbid_torn_text;
 
 pub const NARROW: (u16, u16) = (80, 24);
@@ -43,30 +43,32 @@ impl DerefMut for App {
 }
 
 impl App {
-    pub fn key(&mut self, key: KeyEvent) -> Flow {
+    pub fn key(&mut self, key: KeyEvent) -> LoopRequest {
         update::key(self, key);
         render(self);
-        std::mem::take(&mut self.flow)
+        std::mem::take(&mut self.loop_request)
     }
 
     /// Performs an action of the lab by its name.
-    pub fn perform(&mut self, name: &str) -> Flow {
-        let row =
-            ROWS.iter().find(|row| row.action.name() == name).unwrap_or_else(|| panic!("there is no {name}"));
+    pub fn perform(&mut self, name: &str) -> LoopRequest {
+        let row = ACTION_ROWS
+            .iter()
+            .find(|row| row.action.name() == name)
+            .unwrap_or_else(|| panic!("there is no {name}"));
         match row.command(lab(self)) {
             Ok(command) => update::perform(self, command),
             Err(why) => panic!("{name}: {why:?}"),
         }
         render(self);
-        std::mem::take(&mut self.flow)
+        std::mem::take(&mut self.loop_request)
     }
 
     pub fn tick(&mut self, time: Duration) -> bool {
         update::tick(self, time)
     }
 
-    pub fn wake_in(&self) -> Option<Duration> {
-        update::wake_in(self)
+    pub fn time_to_next_tick(&self) -> Option<Duration> {
+        update::time_to_next_tick(self)
     }
 
     pub fn paste(&mut self, text: &str) {
@@ -78,11 +80,11 @@ impl App {
         render(self);
     }
 
-    pub fn mouse(&mut self, mouse: MouseEvent, area: Rect) -> Flow {
+    pub fn mouse(&mut self, mouse: MouseEvent, area: Rect) -> LoopRequest {
         self.resize(area);
         update::mouse(self, mouse);
         render(self);
-        std::mem::take(&mut self.flow)
+        std::mem::take(&mut self.loop_request)
     }
 }
 
@@ -104,7 +106,7 @@ pub fn new_state(language: Language, settings: Settings) -> State {
 
 /// The dark theme in all colours.
 pub fn theme() -> Theme {
-    Theme::new(ThemeName::Dark, Depth::True, false)
+    Theme::new(ThemeName::Dark, ColorDepth::True, false)
 }
 
 /// Three nodes with these bugs injected, after these commands.
@@ -132,7 +134,7 @@ pub fn lab(app: &App) -> &Lab {
 /// Lets time pass until nothing moves.
 pub fn until_quiet(app: &mut App) {
     for _ in 0..20_000 {
-        if app.wake_in().is_none() {
+        if app.time_to_next_tick().is_none() {
             return;
         }
         app.tick(Duration::from_millis(1));
@@ -255,7 +257,11 @@ pub fn assert_shows(app: &mut App, text: &str) {
 /// Lets the search work until the screen shows this text. The lab's clock stands still, so its time limit is not met.
 pub fn wait_for(app: &mut App, text: &str) {
     while !screen(app, WIDE).contains(text) {
-        assert!(app.wake_in().is_some(), "the search ended without `{text}`:\n{}", screen(app, WIDE));
+        assert!(
+            app.time_to_next_tick().is_some(),
+            "the search ended without `{text}`:\n{}",
+            screen(app, WIDE)
+        );
         app.tick(Duration::ZERO);
     }
 }
@@ -264,7 +270,7 @@ pub fn wait_for(app: &mut App, text: &str) {
 pub fn wait_for_failing_run(app: &mut App, verdict: &str) {
     wait_for(app, verdict);
     while lab(app).hint.as_ref().is_none_or(|hint| hint.key != "hint.watch-failure") {
-        assert!(app.wake_in().is_some(), "the search ended without a run");
+        assert!(app.time_to_next_tick().is_some(), "the search ended without a run");
         app.tick(Duration::ZERO);
     }
 }

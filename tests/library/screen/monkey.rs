@@ -21,12 +21,12 @@ use synod::teaching::lesson::library;
 use synod::tui::action::{LabCommand, UiCommand};
 use synod::tui::app::bindings::{footer_keys, help_keys};
 use synod::tui::app::lab_host;
-use synod::tui::app::{Flow, State, touch, update};
+use synod::tui::app::{LoopRequest, State, touch, update};
 use synod::tui::home::navigation;
 use synod::tui::lab::keys;
 use synod::tui::lab::overlay::Overlay;
 use synod::tui::lesson;
-use synod::tui::theme::{Depth, Theme, ThemeName};
+use synod::tui::theme::{ColorDepth, Theme, ThemeName};
 
 /// The number of keys before a restart, so that no run grows without limit.
 const KEYS_PER_START: u64 = by_tier(120, 4_000);
@@ -51,7 +51,7 @@ fn offered_keys(state: &State) -> Vec<keys::Key> {
     if state.screens.lab().is_none() {
         offered.extend(help_keys(state));
     }
-    offered.extend(["enter", "↑", "↓", keys::DIGITS].map(keys::key));
+    offered.extend(["enter", "↑", "↓", keys::DIGITS_LABEL].map(keys::key_by_label));
     offered
 }
 
@@ -76,7 +76,7 @@ impl RandomInput {
             2..5 => self.0.one_of(&keys::all()),
             _ => self.0.one_of(&offered_keys(state)),
         };
-        if label == keys::DIGITS {
+        if label == keys::DIGITS_LABEL {
             key.code = KeyCode::Char(char::from(b'1' + self.below(9) as u8));
         }
         if self.below(20) == 0 {
@@ -120,7 +120,8 @@ impl RandomInput {
     /// A fresh start: the home screen, a lab, or a task of a lesson.
     fn start(&mut self, place: u64) -> State {
         let language = self.0.one_of(&[Language::En, Language::Zh]);
-        let depth = self.0.one_of(&[Depth::None, Depth::Sixteen, Depth::Indexed, Depth::True]);
+        let depth =
+            self.0.one_of(&[ColorDepth::None, ColorDepth::Sixteen, ColorDepth::Indexed, ColorDepth::True]);
         let tone = self.0.one_of(&ThemeName::all().collect::<Vec<_>>());
         let theme = Theme::new(tone, depth, self.below(4) == 0);
         let mut state = State { theme, ..new_state(language, Settings::default()) };
@@ -211,13 +212,14 @@ fn monkey(mut rng: RandomInput, keys: u64, keys_per_start: u64, with_mouse: bool
                 clicked = Some(mouse);
                 last.push_back(format!("{:?} at {},{} of {area}", mouse.kind, mouse.column, mouse.row));
                 update::mouse(&mut state, mouse);
-                state.flow = Flow::Continue;
+                state.loop_request = LoopRequest::Continue;
             } else {
                 let key = rng.key(&state);
                 last.push_back(format!("{:?} {:?}", key.code, key.modifiers));
                 // Without the event loop, quitting and suspending have no effect.
                 update::key(&mut state, key);
-                if matches!(std::mem::take(&mut state.flow), Flow::Quit | Flow::Suspend) {
+                if matches!(std::mem::take(&mut state.loop_request), LoopRequest::Quit | LoopRequest::Suspend)
+                {
                     return;
                 }
             }

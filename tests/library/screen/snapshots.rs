@@ -16,7 +16,7 @@ use synod::catalog::{self, Setup};
 use synod::i18n::Language;
 use synod::session::Session;
 use synod::tui::app::view;
-use synod::tui::theme::{Depth, Theme, ThemeName};
+use synod::tui::theme::{ColorDepth, Theme, ThemeName};
 
 const WIDE: (u16, u16) = (120, 36);
 const NORMAL: (u16, u16) = (80, 24);
@@ -284,7 +284,7 @@ fn a_terminal_shows_what_was_drawn() {
 fn why(app: &App, columns: u16) -> Vec<String> {
     let all = rows(&screen_buffer(app, (columns, 90)));
     let area = Rect::new(0, 0, columns, 90);
-    let panel = crate::screen::picture::busy_map::layout(app, area).panel;
+    let panel = crate::screen::picture::busy_map::layout(app, area).side_pane;
     let told = panel.rows().skip(1).map(|row| all[usize::from(row.y)].trim().to_string());
     told.filter(|row| !row.is_empty()).collect()
 }
@@ -320,7 +320,7 @@ fn no_english_word_is_cut_and_none_is_lost() {
 #[test]
 fn lines_and_marks_can_be_ascii() {
     let mut app = lab("raft", ELECTION, Language::En);
-    app.theme = Theme::new(ThemeName::Dark, Depth::None, true);
+    app.theme = Theme::new(ThemeName::Dark, ColorDepth::None, true);
     for keys in ["", "tab", "?", "esc x", "esc p"] {
         press(&mut app, keys);
         for size in [WIDE, NORMAL, SMALL] {
@@ -336,7 +336,7 @@ fn lines_and_marks_can_be_ascii() {
 fn each_theme_matches_snapshots_with_colors() {
     for tone in ThemeName::all() {
         let mut app = lab("raft", ELECTION, Language::En);
-        app.theme = Theme::new(tone, Depth::True, false);
+        app.theme = Theme::new(tone, ColorDepth::True, false);
         assert_text_snapshot(&format!("colours-{}", tone.name()), &coloured(&screen_buffer(&app, NORMAL)));
     }
 }

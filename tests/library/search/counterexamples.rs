@@ -71,7 +71,7 @@ pub(crate) fn searched(
     while search.progress().end.is_none() {
         search.advance(100_000).unwrap();
     }
-    (search.found(), search.progress())
+    (search.found_events(), search.progress())
 }
 
 /// The state after these events.
@@ -86,11 +86,11 @@ fn after(from: &dyn Simulation, events: &[Event]) -> Box<dyn Simulation> {
 
 fn verdict(at: &dyn Simulation) -> DeadEndVerdict {
     let bounds = Bounds { states: Some(FEW), ..search::dead_end_bounds(at.profile()) };
-    let mut search = Search::dead_end(at, &bounds, 2).unwrap();
+    let mut search = Search::for_dead_end(at, &bounds, 2).unwrap();
     while search.progress().end.is_none() {
         search.advance(100_000).unwrap();
     }
-    search.verdict()
+    search.dead_end_verdict()
 }
 
 /// Repeats the search of a row.
@@ -108,12 +108,12 @@ fn check(profile: &'static Profile, row: &MinimalCounterexample) {
     right.injected_bugs.clear();
     if matches!(row.effect, BugEffect::DeadEnd(_)) {
         let is_dead =
-            |verdict| matches!(verdict, DeadEndVerdict::Dead | DeadEndVerdict::StuckDuringOutage(_));
+            |verdict| matches!(verdict, DeadEndVerdict::DeadEnd | DeadEndVerdict::StuckDuringOutage(_));
         let at = |found: &[Event]| verdict(&*after(from.cluster(), found));
         assert!(is_dead(at(&found)), "{name}");
         assert!(!is_dead(at(&found[..found.len() - 1])), "{name}, an event sooner");
         let kept = after(start(&right, row).cluster(), &found);
-        assert!(matches!(verdict(&*kept), DeadEndVerdict::Alive(_)), "{name}, kept");
+        assert!(matches!(verdict(&*kept), DeadEndVerdict::CanProgress(_)), "{name}, kept");
     } else {
         let mut session = start(&right, row);
         for line in search::to_commands(from.cluster(), &found) {
@@ -164,7 +164,7 @@ fn heavy_a_search_for_any_violation_needs_no_bounds() {
         let asked = search::parse(&row.goal_expression(), from.cluster()).unwrap();
         let mut search = Search::begin(from.cluster(), &asked, 2).unwrap();
         while search.advance(100_000).unwrap().end.is_none() {}
-        let found = search.found().map(|found| found.len());
+        let found = search.found_events().map(|found| found.len());
         assert_eq!(found, Some(row.step_count as usize), "{}: {}", row.bug.name, row.goal_expression());
     });
 }

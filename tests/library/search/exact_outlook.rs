@@ -60,9 +60,9 @@ fn a_node_may_win_only_after_another_has_truncated_a_log() {
     let n1 = NodeId::FIRST;
     assert!(!logs::electable(&terms).contains(n1));
     assert_eq!(logs::voters(&terms, n1).to_string(), "n1,n4");
-    let entries = logs::verdicts(&terms).unwrap();
+    let entries = logs::entry_verdicts(&terms).unwrap();
     let own = entries.iter().find(|entry| (entry.index, entry.term) == (2, 1)).unwrap();
-    assert_eq!(own.verdict, logs::EntryStatus::AtRisk, "n1 can win later, so it is not doomed");
+    assert_eq!(own.status, logs::EntryStatus::AtRisk, "n1 can win later, so it is not doomed");
     assert_eq!(logs::electable(&[vec![], vec![], vec![]]), NodeSet::full(3));
 }
 
@@ -77,7 +77,7 @@ fn a_deposed_leader_that_is_still_running_puts_an_entry_at_risk() {
         "{text}"
     );
     let outlook = session.exact_outlook().unwrap();
-    assert!(outlook.run(&outlook.findings[1]).is_some());
+    assert!(outlook.witness_run(&outlook.verdicts[1]).is_some());
 }
 
 #[test]
@@ -208,6 +208,6 @@ fn bugs_lost_disks_and_membership_changes_fall_back_to_the_bounded_search() {
     assert!(text.contains("so this outlook comes from a bounded search"), "{text}");
     let outlook = run(&format!("cluster raft; {committed}; crash n1; cut n2-n3")).exact_outlook().unwrap();
     assert!(
-        matches!(&outlook.findings[..], [ItemVerdict::Entry(entry)] if entry.verdict == logs::EntryStatus::Safe)
+        matches!(&outlook.verdicts[..], [ItemVerdict::Entry(entry)] if entry.status == logs::EntryStatus::Safe)
     );
 }

@@ -74,7 +74,7 @@ fn the_reduced_search_agrees_with_trying_every_copy() {
         let all = random_logs([3, 4, 5, 5][seed as usize % 4], by_tier(4, 6), &mut Rng(seed));
         let winners = winners(&all);
         for entry in
-            logs::verdicts(&all).unwrap_or_else(|| panic!("{all:?}: {:?}", logs::contradiction(&all)))
+            logs::entry_verdicts(&all).unwrap_or_else(|| panic!("{all:?}: {:?}", logs::contradiction(&all)))
         {
             let has_it = |log: &Vec<u64>| log.get(entry.index as usize - 1) == Some(&entry.term);
             let expected = match (winners.iter().all(has_it), winners.iter().any(has_it)) {
@@ -82,7 +82,7 @@ fn the_reduced_search_agrees_with_trying_every_copy() {
                 (_, true) => logs::EntryStatus::AtRisk,
                 _ => logs::EntryStatus::Doomed,
             };
-            assert_eq!(entry.verdict, expected, "{all:?}: {entry:?}");
+            assert_eq!(entry.status, expected, "{all:?}: {entry:?}");
         }
     }
 }
@@ -100,7 +100,7 @@ pub fn is_chosen(found: &ValueVerdict, outlook: &ExactOutlook, facts: &Facts) ->
             Datum::from(other.slot) == slot && other.value.clone().map(Datum::from) == Some(value.clone())
         };
         let is_listed =
-            outlook.findings.iter().any(|it| matches!(it, ItemVerdict::Value(other) if is_same(other)));
+            outlook.verdicts.iter().any(|it| matches!(it, ItemVerdict::Value(other) if is_same(other)));
         is_same(found) || found.value.is_none() && Datum::from(found.slot) == slot && !is_listed
     })
 }
@@ -117,8 +117,8 @@ pub fn has_happened(finding: &ItemVerdict, outlook: &ExactOutlook, facts: &Facts
 
 /// Whether the run of a finding exists, violates nothing, and ends as promised.
 pub fn replays(finding: &ItemVerdict, outlook: &ExactOutlook) -> bool {
-    let (mut sim, time) = (outlook.from.fork(), outlook.from.time());
-    outlook.run(finding).is_some_and(|events| {
+    let (mut sim, time) = (outlook.cluster.fork(), outlook.cluster.time());
+    outlook.witness_run(finding).is_some_and(|events| {
         events.iter().all(|event| sim.apply(event, time).is_ok_and(|step| step.violations.is_empty()))
             && has_happened(finding, outlook, &sim.facts())
     })
@@ -131,7 +131,7 @@ fn every_entry_that_is_not_safe_is_lost_in_its_run() {
         let all = random_logs(3 + seed as usize % 7, by_tier(5, 9), &mut Rng(seed));
         let session = given(&all, options[seed as usize % options.len()]);
         let outlook = session.exact_outlook().unwrap_or_else(|why| panic!("{why:?}\n{}", session.script()));
-        for finding in outlook.findings.iter().filter(|finding| finding.has_run()) {
+        for finding in outlook.verdicts.iter().filter(|finding| finding.has_witness_run()) {
             assert!(replays(finding, &outlook), "{finding:?}\n{}", session.script());
         }
     }
@@ -143,8 +143,8 @@ fn searched(sim: &dyn Simulation, more: &[(&str, &str)]) -> Vec<(&'static str, S
     more.iter().for_each(|(name, value)| search::set_bound(&mut bounds, name, value).unwrap());
     let mut search = OutlookSearch::new(sim, bounds, 1);
     while search.advance(u64::MAX) {}
-    let all = search.outlook.prospects.iter().zip(&search.outlook.statuses);
-    let decided = all.filter(|(_, status)| !matches!(status, OutcomeStatus::NotWithinDepth(_)));
+    let all = search.outlook.outcomes.iter().zip(&search.outlook.statuses);
+    let decided = all.filter(|(_, status)| !matches!(status, OutcomeStatus::NotWithin { .. }));
     decided.map(|(it, status)| (it.name, it.subject.clone(), *status != OutcomeStatus::Unreachable)).collect()
 }
 
@@ -161,12 +161,12 @@ fn the_message_level_search_reaches_the_same_verdicts_for_entries() {
             let is_meant =
                 |entry: &logs::EntryVerdict| about.starts_with(&format!("{}  {}:", entry.index, entry.term));
             let found =
-                outlook.findings.iter().find(|it| matches!(it, ItemVerdict::Entry(entry) if is_meant(entry)));
+                outlook.verdicts.iter().find(|it| matches!(it, ItemVerdict::Entry(entry) if is_meant(entry)));
             let Some(ItemVerdict::Entry(entry)) = found else { panic!("no verdict for {about}") };
             let expected = match name {
-                "committed" => entry.verdict != logs::EntryStatus::Doomed,
-                "lost" => entry.verdict != logs::EntryStatus::Safe,
-                _ => entry.verdict == logs::EntryStatus::Safe,
+                "committed" => entry.status != logs::EntryStatus::Doomed,
+                "lost" => entry.status != logs::EntryStatus::Safe,
+                _ => entry.status == logs::EntryStatus::Safe,
             };
             assert_eq!(is_reachable, expected, "{name} {about}\n{}", session.script());
             compared += 1;
@@ -196,7 +196,7 @@ fn the_message_level_search_reaches_the_same_verdicts_for_values() {
         let mut sim = session.cluster().fork();
         sim.apply(&Event::Request(highest.unwrap().id, "fresh".into()), 0).unwrap();
         let reachable = searched(&*sim, &[("timeouts", "0"), ("drops", "0"), ("states", "20000")]);
-        for finding in &outlook.findings {
+        for finding in &outlook.verdicts {
             let ItemVerdict::Value(found) = finding else { panic!("{finding:?}") };
             let name = found.value.clone().flatten().unwrap_or_else(|| "fresh".into());
             let is_reachable =
@@ -205,7 +205,7 @@ fn the_message_level_search_reaches_the_same_verdicts_for_values() {
             let Some((own, free)) = is_reachable(&name).zip(is_reachable("fresh")) else { continue };
             assert_eq!(
                 own || free,
-                found.verdict == acceptors::ValueStatus::Possible,
+                found.status == acceptors::ValueStatus::Possible,
                 "{name}\n{}",
                 session.script()
             );
@@ -238,26 +238,26 @@ fn random_event(sim: &dyn Simulation, number: usize, random: &mut Rng) -> Option
 
 /// Whether a later outlook, and the state that it describes, keep what a finding promised.
 fn is_kept(finding: &ItemVerdict, before: &ExactOutlook, after: &ExactOutlook) -> bool {
-    let facts = after.from.facts();
+    let facts = after.cluster.facts();
     match finding {
-        ItemVerdict::Entry(entry) if entry.verdict != logs::EntryStatus::AtRisk => {
-            let later = after.findings.iter().find_map(|it| match it {
+        ItemVerdict::Entry(entry) if entry.status != logs::EntryStatus::AtRisk => {
+            let later = after.verdicts.iter().find_map(|it| match it {
                 ItemVerdict::Entry(later) if (later.index, later.term) == (entry.index, entry.term) => {
-                    Some(later.verdict)
+                    Some(later.status)
                 }
                 _ => None,
             });
             let is_committed =
                 raft_record(&facts.safety).longest_applied.term_at(entry.index) == Some(entry.term);
-            later.unwrap_or(logs::EntryStatus::Doomed) == entry.verdict
-                && (entry.verdict == logs::EntryStatus::Safe || !is_committed)
+            later.unwrap_or(logs::EntryStatus::Doomed) == entry.status
+                && (entry.status == logs::EntryStatus::Safe || !is_committed)
         }
-        ItemVerdict::Value(found) if found.verdict == acceptors::ValueStatus::Impossible => {
+        ItemVerdict::Value(found) if found.status == acceptors::ValueStatus::Impossible => {
             let revived = |later: &ItemVerdict| {
                 matches!(later, ItemVerdict::Value(later)
-                    if (later.slot, &later.value) == (found.slot, &found.value) && later.verdict != found.verdict)
+                    if (later.slot, &later.value) == (found.slot, &found.value) && later.status != found.status)
             };
-            !is_chosen(found, before, &facts) && !after.findings.iter().any(revived)
+            !is_chosen(found, before, &facts) && !after.verdicts.iter().any(revived)
         }
         _ => true,
     }
@@ -274,10 +274,12 @@ fn walk(protocol: &str, options: &[&str], seeds: u64) {
             let Some(event) = random_event(session.cluster(), number, &mut random) else { continue };
             session.apply(&event, &mut |_| {}).ok();
             let after = session.exact_outlook().unwrap_or_else(|why| panic!("{why:?}\n{}", session.script()));
-            for finding in &before.findings {
+            for finding in &before.verdicts {
                 assert!(is_kept(finding, &before, &after), "{finding:?}\n{}", session.script());
             }
-            for finding in after.findings.iter().filter(|it| it.has_run() && number % by_tier(23, 5) == 0) {
+            for finding in
+                after.verdicts.iter().filter(|it| it.has_witness_run() && number % by_tier(23, 5) == 0)
+            {
                 assert!(replays(finding, &after), "{finding:?}\n{}", session.script());
                 replayed += 1;
             }

@@ -37,7 +37,7 @@ fn run(setup: &Setup, until: &str, bounds: &Bounds, threads: usize, slice: u64) 
 
 /// Plays the run that was found, and returns its number of events.
 fn played(setup: &Setup, search: &Search) -> usize {
-    let found = search.found().unwrap();
+    let found = search.found_events().unwrap();
     let mut session = Session::new(setup.clone()).unwrap();
     for line in search::to_commands(session.cluster().fork().as_ref(), &found) {
         session.read(&line.to_string(), &mut |_| {}).unwrap_or_else(|stop| panic!("{line}: {stop:?}"));
@@ -61,7 +61,10 @@ fn heavy_every_run_of_two_phase_commit_within_the_bounds_is_all_or_nothing() {
         bounds(&setup, &[("requests", "1"), ("crashes", "1"), ("duplicates", "1"), ("timeouts", "1")]);
     for bounds in [late, Bounds { granularity: Granularity::Message, ..copies }] {
         let (search, progress) = run(&setup, VIOLATED, &bounds, 2, 50_000);
-        assert!(search.found().is_none() && progress.end == Some(SearchEnd::Exhausted), "{progress:?}");
+        assert!(
+            search.found_events().is_none() && progress.end == Some(SearchEnd::Exhausted),
+            "{progress:?}"
+        );
     }
 }
 
@@ -73,7 +76,7 @@ fn own_value_breaks_agreement_by_the_shortest_run() {
     let (search, progress) = run(&setup, "'agreement' in violated", &bounds, 1, 50_000);
     assert_eq!((played(&setup, &search), progress.depth, progress.end), (14, 14, Some(SearchEnd::Found)));
     // The same commands violate nothing in the correct protocol.
-    let lines = search::to_commands(&*setup.start().unwrap(), &search.found().unwrap());
+    let lines = search::to_commands(&*setup.start().unwrap(), &search.found_events().unwrap());
     let mut right = setup;
     right.injected_bugs.clear();
     let mut session = Session::new(right).unwrap();
@@ -102,7 +105,7 @@ fn heavy_commit_old_term_loses_a_committed_entry_in_the_shortest_run() {
     let until = "'leader_completeness' in violated";
     let mut search = Search::new(session.cluster(), until, &bounds, 2).unwrap();
     while search.advance(50_000).unwrap().end.is_none() {}
-    let found = search.found().unwrap();
+    let found = search.found_events().unwrap();
     let lines = search::to_commands(session.cluster(), &found);
     let right = self::setup("raft", &[]);
     let script = session.script();
@@ -137,7 +140,7 @@ fn a_vote_counts_in_the_term_that_its_node_comes_back_to() {
     let until = "'one_vote_per_term' in violated and n1.role == 'leader' and n2.current_term == 1";
     let mut search = Search::new(session.cluster(), until, &bounds, 1).unwrap();
     while search.advance(10_000).unwrap().end.is_none() {}
-    let found = search.found().unwrap();
+    let found = search.found_events().unwrap();
     for line in search::to_commands(session.cluster(), &found) {
         session.read(&line.to_string(), &mut |_| {}).unwrap();
     }
@@ -155,7 +158,7 @@ fn clients_send_meaningful_requests() {
         let mut bounds = bounds(&setup, &[]);
         search::set_option(&mut bounds, row.0, row.1, setup.profile(), 3, setup.names()).unwrap();
         let (search, _) = run(&setup, until, &bounds, 1, 50_000);
-        let found = search.commands().iter().map(ToString::to_string).collect::<Vec<_>>();
+        let found = search.found_commands().iter().map(ToString::to_string).collect::<Vec<_>>();
         assert_eq!(found, [line]);
     }
 }
@@ -195,7 +198,11 @@ fn heavy_threads_and_slices_change_nothing() {
         for (threads, slice) in [(2, u64::MAX), (2, 5_000), (3, 777), (1, 1_000)] {
             let (other, again) = run(setup, until, &bounds, threads, slice);
             assert_eq!(same(progress), same(again), "{until}, {threads} threads, slices of {slice}");
-            assert_eq!(one.found(), other.found(), "{until}, {threads} threads, slices of {slice}");
+            assert_eq!(
+                one.found_events(),
+                other.found_events(),
+                "{until}, {threads} threads, slices of {slice}"
+            );
         }
     }
 }
@@ -233,7 +240,7 @@ fn heavy_stateright_finds_the_same_shortest_run_for_a_raft_bug() {
         let (search, _) = run(&setup, &until, &bounds, 1, u64::MAX);
         let verdict = oracle::check(relation);
         assert!(verdict.shortest.is_some(), "{broken}, {guarantee}");
-        assert_eq!(search.found().map(|found| found.len()), verdict.shortest, "{broken}, {guarantee}");
+        assert_eq!(search.found_events().map(|found| found.len()), verdict.shortest, "{broken}, {guarantee}");
     }
 }
 
@@ -247,7 +254,7 @@ fn stateright_sees_the_same_states_and_the_same_shortest_run() {
         let bounds = Bounds { granularity: Granularity::Message, ..bounds(&setup, &rows) };
         let (search, progress) = run(&setup, PLAINLY, &bounds, 1, u64::MAX);
         let verdict = oracle::check(relation);
-        assert_eq!(search.found().map(|found| found.len()), verdict.shortest, "{broken:?}");
+        assert_eq!(search.found_events().map(|found| found.len()), verdict.shortest, "{broken:?}");
         if verdict.shortest.is_none() {
             assert_eq!(progress.states, verdict.states as u64, "{broken:?}, {requests} requests");
             assert_eq!(progress.end, Some(SearchEnd::Exhausted));
@@ -270,7 +277,7 @@ fn stateright_sees_the_same_in_a_paxos_that_shares_no_code_with_this_one() {
         let (search, progress) = run(&setup, PLAINLY, &bounds, 2, 100_000);
         let verdict = model.check();
         assert_eq!(
-            search.found().map(|found| found.len()),
+            search.found_events().map(|found| found.len()),
             verdict.shortest,
             "{nodes} nodes, {requests} requests"
         );
@@ -293,7 +300,7 @@ fn stateright_sees_the_same_in_a_multi_paxos_that_shares_no_code_with_this_one()
         let (search, progress) = run(&setup, "'agreement' in violated", &bounds, 2, 100_000);
         let verdict = model.check();
         println!("{nodes} {proposers} {own_value}: {verdict:?}");
-        assert_eq!(search.found().map(|found| found.len()), verdict.shortest, "{proposers} proposers");
+        assert_eq!(search.found_events().map(|found| found.len()), verdict.shortest, "{proposers} proposers");
         if !own_value {
             assert_eq!(progress.states, verdict.states as u64, "{proposers} proposers");
         }
@@ -323,7 +330,7 @@ fn late_messages_are_bounded() {
     let (without, _) = run(&setup, until, &late("0"), 1, 10_000);
     let (with, _) = run(&setup, until, &late("1"), 1, 10_000);
     let with = played(&setup, &with);
-    assert!(without.found().is_none_or(|found| found.len() >= with));
+    assert!(without.found_events().is_none_or(|found| found.len() >= with));
 }
 
 #[test]
@@ -336,7 +343,7 @@ fn messages_in_flight_are_what_the_search_says() {
         let mut search = Search::new(&*sim, until, &bounds(&setup, &[]), 1).unwrap();
         search.advance(u64::MAX).unwrap();
         let mut session = Session::new(setup).unwrap();
-        for event in search.found().unwrap() {
+        for event in search.found_events().unwrap() {
             session.apply(&event, &mut |_| {}).unwrap();
         }
         session.read(&format!("expect {until}"), &mut |_| {}).unwrap();
@@ -376,7 +383,7 @@ fn heavy_unspecified_bounds_are_widened() {
     {
         let mut search = Search::begin(&*from, &search::parse(until, &*from).unwrap(), 2).unwrap();
         while search.advance(100_000).unwrap().end.is_none() {}
-        assert_eq!(search.found().map(|found| found.len()), Some(events), "{until}");
+        assert_eq!(search.found_events().map(|found| found.len()), Some(events), "{until}");
     }
 }
 
@@ -393,15 +400,15 @@ fn dueling_proposers_are_not_a_dead_end() {
         session.read(line, &mut |_| {}).unwrap();
     }
     let bounds = search::dead_end_bounds(session.setup().profile());
-    let mut search = Search::dead_end(session.cluster(), &bounds, 1).unwrap();
+    let mut search = Search::for_dead_end(session.cluster(), &bounds, 1).unwrap();
     search.advance(u64::MAX).unwrap();
-    assert!(search.found().is_some());
+    assert!(search.found_events().is_some());
     for line in ["crash n1", "crash n2"] {
         session.read(line, &mut |_| {}).unwrap();
     }
-    let mut search = Search::dead_end(session.cluster(), &bounds, 1).unwrap();
+    let mut search = Search::for_dead_end(session.cluster(), &bounds, 1).unwrap();
     search.advance(u64::MAX).unwrap();
-    assert_eq!((search.found(), search.progress().end), (None, Some(SearchEnd::Exhausted)));
+    assert_eq!((search.found_events(), search.progress().end), (None, Some(SearchEnd::Exhausted)));
 }
 
 /// The number of nodes, the injected bug, and the bounds.
@@ -441,7 +448,7 @@ fn heavy_symmetry_reduction_changes_no_result() {
             let bounds = Bounds { granularity, ..bounds(&setup, &rows) };
             let (found, alike) = run(&setup, VIOLATED, &bounds, 2, 50_000);
             let (plainly, plain) = run(&setup, PLAINLY, &bounds, 2, 50_000);
-            let events = |search: &Search| search.found().map(|found| found.len());
+            let events = |search: &Search| search.found_events().map(|found| found.len());
             println!("{protocol} {nodes} {broken}: {} states for {}", alike.states, plain.states);
             assert_eq!((alike.end, events(&found)), (plain.end, events(&plainly)), "{protocol} {broken}");
             assert!(alike.states <= plain.states);

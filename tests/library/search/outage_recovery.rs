@@ -33,7 +33,7 @@ fn gets_on(session: &Session, requests: u64) -> Option<bool> {
     let bounds = search::dead_end_bounds(session.setup().profile());
     let request_targets = NodeSet::full(MAX_NODES);
     let bounds = Bounds { states: Some(STATES), requests: Some(requests), request_targets, ..bounds };
-    let mut search = Search::dead_end(session.cluster(), &bounds, 1).unwrap();
+    let mut search = Search::for_dead_end(session.cluster(), &bounds, 1).unwrap();
     match search.advance(u64::MAX).unwrap().end {
         Some(SearchEnd::Found) => Some(true),
         Some(SearchEnd::Exhausted) => Some(false),
@@ -43,9 +43,9 @@ fn gets_on(session: &Session, requests: u64) -> Option<bool> {
 
 fn verdict(session: &Session) -> DeadEndVerdict {
     let bounds = Bounds { states: Some(STATES), ..search::dead_end_bounds_from(session.cluster()) };
-    let mut search = Search::dead_end(session.cluster(), &bounds, 1).unwrap();
+    let mut search = Search::for_dead_end(session.cluster(), &bounds, 1).unwrap();
     search.advance(u64::MAX).unwrap();
-    search.verdict()
+    search.dead_end_verdict()
 }
 
 fn outlook(session: &Session) -> Outlook {
@@ -101,9 +101,9 @@ proptest! {
         let mut session = troubled(if raft { "raft" } else { "paxos" }, lines);
         let (said, ahead, barred_before) = (verdict(&session), outlook(&session), barred(&session));
         // The search for a dead end and the outlook must agree.
-        let can = |(what, stands): (&PossibleOutcome, &OutcomeStatus)| what.is_desirable && matches!(stands, OutcomeStatus::Reachable(_));
-        if ahead.prospects.iter().zip(&ahead.statuses).any(can) {
-            prop_assert!(matches!(said, DeadEndVerdict::Alive(_) | DeadEndVerdict::Unknown), "{said:?}");
+        let can = |(what, stands): (&PossibleOutcome, &OutcomeStatus)| what.is_desirable && matches!(stands, OutcomeStatus::Reachable { .. });
+        if ahead.outcomes.iter().zip(&ahead.statuses).any(can) {
+            prop_assert!(matches!(said, DeadEndVerdict::CanProgress(_) | DeadEndVerdict::Unknown), "{said:?}");
         }
         let asked_during = gets_on(&session, 1);
         lift(&mut session);
@@ -112,17 +112,17 @@ proptest! {
             DeadEndVerdict::UnavailableDuringOutage(_) => {
                 prop_assert!(asked_during != Some(true) && gets_on(&session, 1) != Some(false));
             }
-            DeadEndVerdict::Idle => prop_assert!(asked_during != Some(false)),
-            DeadEndVerdict::Dead => prop_assert!(false, "no right protocol has a dead end"),
-            DeadEndVerdict::Alive(_) | DeadEndVerdict::Unknown => {}
+            DeadEndVerdict::NoPendingRequest => prop_assert!(asked_during != Some(false)),
+            DeadEndVerdict::DeadEnd => prop_assert!(false, "no right protocol has a dead end"),
+            DeadEndVerdict::CanProgress(_) | DeadEndVerdict::Unknown => {}
         }
         let after = outlook(&session);
-        for (place, what) in ahead.prospects.iter().enumerate() {
-            let same = after.prospects.iter().position(|other| (other.name, &other.subject) == (what.name, &what.subject));
+        for (place, what) in ahead.outcomes.iter().enumerate() {
+            let same = after.outcomes.iter().position(|other| (other.name, &other.subject) == (what.name, &what.subject));
             let now = same.map(|same| after.statuses[same]);
             match ahead.statuses[place] {
-                OutcomeStatus::AfterOutage => prop_assert!(matches!(now, Some(OutcomeStatus::Reachable(_) | OutcomeStatus::NotWithinDepth(_)))),
-                OutcomeStatus::Unreachable => prop_assert!(!matches!(now, Some(OutcomeStatus::Reachable(_))), "{what:?}"),
+                OutcomeStatus::ReachableAfterOutage => prop_assert!(matches!(now, Some(OutcomeStatus::Reachable { .. } | OutcomeStatus::NotWithin { .. })), "{what:?}"),
+                OutcomeStatus::Unreachable => prop_assert!(!matches!(now, Some(OutcomeStatus::Reachable { .. })), "{what:?}"),
                 _ => {}
             }
         }

@@ -38,7 +38,7 @@ fn seek(run: &Session, limits: &[(&'static str, &str)]) -> Search {
 /// Plays the run that was found, and checks that the clients' answers contradict each other.
 fn is_played(mode: &str, options: &[&str], limits: &[(&'static str, &str)]) -> usize {
     let (search, mut run) = sought(mode, options, limits);
-    let lines = search.commands();
+    let lines = search.found_commands();
     for line in &lines {
         run.read(&line.to_string(), &mut |_| {}).unwrap();
     }
@@ -66,7 +66,7 @@ fn shortest_violation(protocol: &str) -> Vec<String> {
     while search.progress().end.is_none() {
         search.advance(100_000).unwrap();
     }
-    let lines: Vec<String> = search.commands().iter().map(ToString::to_string).collect();
+    let lines: Vec<String> = search.found_commands().iter().map(ToString::to_string).collect();
     for line in lines.iter().map(String::as_str).chain(["expect not linearizable and clients|length == 2"]) {
         run.read(line, &mut |_| {}).unwrap();
     }
@@ -90,7 +90,7 @@ fn responses_from_before_the_search_count() {
     }
     // Only n1 knows that the second write is committed.
     let search = seek(&run, &[("read", "local"), ("requests", "0"), ("timeouts", "0")]);
-    assert_eq!(search.found().map(|events| events.len()), Some(1));
+    assert_eq!(search.found_events().map(|events| events.len()), Some(1));
 }
 
 #[test]
@@ -100,7 +100,7 @@ fn what_clients_asked_for_is_found() {
         let mut search =
             Search::new(run.cluster(), until, &search::default_bounds_from(run.cluster()), 1).unwrap();
         search.advance(100_000).unwrap();
-        search.found().map(|events| events.len())
+        search.found_events().map(|events| events.len())
     };
     assert_eq!(found("clients|length > 1"), Some(1));
     assert_eq!(found("(clients|last).state == 'refused'"), Some(1));
@@ -112,7 +112,11 @@ fn what_clients_asked_for_is_found() {
 fn heavy_a_read_with_a_quorum_is_never_stale() {
     for mode in ["index", "log"] {
         let (search, _) = sought(mode, &[], &[]);
-        assert_eq!((search.progress().end, search.found()), (Some(SearchEnd::Exhausted), None), "{mode}");
+        assert_eq!(
+            (search.progress().end, search.found_events()),
+            (Some(SearchEnd::Exhausted), None),
+            "{mode}"
+        );
         assert!(search.progress().states > 1_000, "{mode}: {:?}", search.progress());
     }
 }
@@ -121,7 +125,7 @@ fn heavy_a_read_with_a_quorum_is_never_stale() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_lease_read_is_stale_only_with_a_fast_clock() {
     let (search, _) = sought("lease", &["lease=on"], &[("timeouts", "0")]);
-    assert_eq!((search.progress().end, search.found()), (Some(SearchEnd::Exhausted), None));
+    assert_eq!((search.progress().end, search.found_events()), (Some(SearchEnd::Exhausted), None));
     assert!(is_played("lease", &["lease=on"], &[("timeouts", "2"), ("max-term", "3")]) > 4);
 }
 

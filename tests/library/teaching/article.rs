@@ -132,11 +132,11 @@ fn steps_are_marked_as_they_are_taken() {
 #[test]
 fn each_statement_is_reported_in_every_language_with_its_source_and_a_lesson_that_is_there() {
     assert_eq!(statements().len(), 41);
-    let counts: Vec<_> = StatementVerdict::VARIANTS.iter().map(|verdict| verdict.count()).collect();
+    let counts: Vec<_> = StatementVerdict::VARIANTS.iter().map(|verdict| verdict.statement_count()).collect();
     assert_eq!(counts, [16, 12, 10, 3]);
     for statement in statements() {
         for language in Language::all().take(2) {
-            let (key, fact) = (statement.text(language), statement.fact(language));
+            let (key, fact) = (statement.text(language), statement.correct_fact(language));
             assert!(!key.is_empty() && !fact.is_empty(), "{}: {statement:?}", language.code());
         }
         let is_vague = statement.verdict == StatementVerdict::Vague;

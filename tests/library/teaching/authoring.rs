@@ -90,7 +90,7 @@ fn a_title_is_found_however_it_is_written() {
         (format!("{id}.toml"), Arc::new(Lesson::parse(text.as_bytes()).unwrap()))
     };
     library::register_chapter(["mine", "yours"].map(lesson).into_iter());
-    let next = library::after("mine").unwrap();
+    let next = library::next_lesson("mine").unwrap();
     assert_eq!(next.title(Language::En), "Lesson title");
 }
 
@@ -154,10 +154,10 @@ fn the_reference_names_every_key_and_misconception() {
     let reference =
         std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/docs/reference/lesson-format.md"))
             .unwrap();
-    for (name, _) in synod::teaching::lesson::markup::KEYS {
+    for (name, _) in synod::teaching::lesson::markup::ACTION_KEYS {
         assert!(reference.contains(&format!("`{name}`")), "the reference has no key `{name}`");
     }
-    for number in 1..=synod::teaching::lesson::check::MISCONCEPTIONS {
+    for number in 1..=synod::teaching::lesson::check::MISCONCEPTION_COUNT {
         assert!(reference.contains(&format!("\n| M{number:02} | ")), "the reference has no row M{number:02}");
     }
 }

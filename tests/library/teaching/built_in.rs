@@ -8,7 +8,7 @@ use synod::session::describe;
 use synod::session::incidents::incidents;
 use synod::teaching::lesson::format::{CHAPTERS, TaskKind};
 use synod::teaching::lesson::library::{self, LessonCard};
-use synod::teaching::lesson::markup::plain;
+use synod::teaching::lesson::markup::plain_lines;
 use synod::teaching::lesson::{Lesson, Page, Runner, check, from_script};
 
 #[test]
@@ -49,8 +49,8 @@ fn learn(lesson: &Arc<Lesson>, language: Language) -> (Runner, String) {
     let mut read = String::new();
     while runner.position().page != Page::End {
         let text = runner.text();
-        read.extend(text.iter().map(|part| plain(&part.blocks).join("\n") + "\n"));
-        let options = runner.options().len();
+        read.extend(text.iter().map(|part| plain_lines(&part.blocks).join("\n") + "\n"));
+        let options = runner.answer_options().len();
         if options > 0 {
             assert!(runner.advance().is_err() && runner.choose(options - 1), "{name}: nothing is chosen yet");
         }
@@ -59,9 +59,11 @@ fn learn(lesson: &Arc<Lesson>, language: Language) -> (Runner, String) {
             let lines = runner.task().beats.iter().flat_map(|beat| &beat.commands);
             let lines: Vec<String> = lines.map(|line| line.source.get_ref().clone()).collect();
             for line in lines {
-                runner.act(&line, &mut |_| {}).unwrap_or_else(|stop| panic!("{name}: {line}: {stop:?}"));
+                runner
+                    .run_command(&line, &mut |_| {})
+                    .unwrap_or_else(|stop| panic!("{name}: {line}: {stop:?}"));
             }
-            assert!(runner.conditions().iter().all(|(_, met)| *met), "{name}");
+            assert!(runner.conditions_with_status().iter().all(|(_, met)| *met), "{name}");
         }
         runner.advance().unwrap_or_else(|why| panic!("{name}: {why:?}"));
     }
@@ -71,16 +73,16 @@ fn learn(lesson: &Arc<Lesson>, language: Language) -> (Runner, String) {
 #[test]
 fn every_lesson_can_be_learned_in_every_language() {
     let lessons = sample(library::library(), 8).map(LessonCard::lesson);
-    for lesson in lessons.chain(sample(incidents(), 4).filter_map(from_script::lesson)) {
+    for lesson in lessons.chain(sample(incidents(), 4).filter_map(from_script::incident_lesson)) {
         for language in &lesson.languages {
             let (mut runner, read) = learn(&lesson, *language);
             assert!(!read.contains("{{") && !read.contains("[["), "{read}");
-            let record = runner.record();
+            let record = runner.progress_record();
             assert!(record.finished && record.task.as_deref() == Some("end"), "{record:?}");
             let asked = lesson.tasks.iter().filter(|task| task.kind == TaskKind::Predict).count();
             assert_eq!(record.answers.len(), asked);
-            let par = lesson.goal().and_then(|goal| goal.par.as_ref()).map(|par| *par.get_ref());
-            assert_eq!(record.best, par, "{}", lesson.id.get_ref());
+            let par = lesson.goal().and_then(|goal| goal.par_events.as_ref()).map(|par| *par.get_ref());
+            assert_eq!(record.fewest_events, par, "{}", lesson.id.get_ref());
             let secret = lesson.setup.injected_bugs.first().filter(|_| lesson.setup.config.hides_bugs);
             assert!(secret.is_none_or(|rule| !read.contains(rule.name)), "a secret has no name");
             let mut pages = 1;
@@ -102,8 +104,8 @@ fn each_card_agrees_with_its_lesson() {
         let said = (lesson.id.get_ref(), lesson.chapter, lesson.level, lesson.minutes);
         assert_eq!((id, card.chapter, card.level, card.minutes), said);
         assert!(card.requires.iter().eq(lesson.requires.iter().map(|id| id.get_ref())), "{id}");
-        let par = lesson.goal().and_then(|goal| goal.par.as_ref());
-        assert_eq!(card.par(), par.map(|par| *par.get_ref()), "{id}");
+        let par = lesson.goal().and_then(|goal| goal.par_events.as_ref());
+        assert_eq!(card.par_events(), par.map(|par| *par.get_ref()), "{id}");
         for (language, title) in lesson.title.all() {
             assert_eq!(card.title(language), title.source.get_ref().trim());
         }
@@ -118,12 +120,12 @@ fn no_two_mysteries_share_a_suspect() {
     let mut suspects = std::collections::BTreeSet::new();
     for card in library::library().iter().filter(|card| card.id.starts_with("mystery-")) {
         let lesson = synod::teaching::lesson::lesson(&card.id).unwrap();
-        let question = lesson.task("name-it").unwrap();
+        let question = lesson.task_index("name-it").unwrap();
         let mut runner = Runner::new(lesson, Language::En).unwrap();
         runner.go_to(question);
 
-        for option in runner.options() {
-            let suspect = plain(&option).concat();
+        for option in runner.answer_options() {
+            let suspect = plain_lines(&option).concat();
             assert!(suspects.insert(suspect.clone()), "{}: {suspect}", card.id);
         }
     }

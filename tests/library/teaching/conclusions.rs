@@ -4,7 +4,7 @@ use super::edits::line_of;
 use crate::common::tier::{by_tier, in_parallel};
 use std::sync::Arc;
 use synod::i18n::Language;
-use synod::teaching::lesson::check::{self, VARIANTS, test_conclusions};
+use synod::teaching::lesson::check::{self, SOLUTION_VARIANTS, test_conclusions};
 use synod::teaching::lesson::file::LessonProblem;
 use synod::teaching::lesson::format::TaskKind;
 use synod::teaching::lesson::{Lesson, Runner, library};
@@ -32,11 +32,11 @@ fn warnings(source: &str, variants: usize) -> Vec<LessonProblem> {
 /// Types the commands of a warning as a learner, who must win with them while the conclusion is false.
 fn assert_wins_falsely(source: &str, warning: &LessonProblem) {
     let mut runner = Runner::new(Arc::new(Lesson::parse(source.as_bytes()).unwrap()), Language::En).unwrap();
-    if let Some(goal) = runner.lesson().task("goal") {
+    if let Some(goal) = runner.lesson().task_index("goal") {
         runner.go_to(goal);
     }
     for command in &warning.evidence {
-        assert!(runner.act(command, &mut |_| {}).is_ok(), "{command} in {:?}", warning.evidence);
+        assert!(runner.run_command(command, &mut |_| {}).is_ok(), "{command} in {:?}", warning.evidence);
     }
     assert!(runner.advance().is_ok() && runner.shows_authors_solution(), "{:?}", warning.evidence);
 }
@@ -77,7 +77,7 @@ fn an_earlier_goal_of_a_mission_need_not_hold_at_its_end() {
          [[task.goal]]\nreach = 'down|length > 0'\ntext.en = 'Kill a node.'\n\
          [[task.beat]]\ndo = ['timeout n1', 'settle', 'kill n1']\nsay.en = 'Done.'\n"
     );
-    let [warning] = &warnings(&source, VARIANTS)[..] else { panic!("expected one warning") };
+    let [warning] = &warnings(&source, SOLUTION_VARIANTS)[..] else { panic!("expected one warning") };
 
     assert!(warning.evidence.iter().any(|command| command.starts_with("back")), "{warning:?}");
     assert_wins_falsely(&source, warning);
@@ -97,21 +97,21 @@ fn a_goal_that_adds_two_logs_together_is_won_without_a_majority() {
          and n2.current_term > n1.current_term\"",
     );
 
-    let warnings = warnings(&source, VARIANTS);
+    let warnings = warnings(&source, SOLUTION_VARIANTS);
     let warning = warnings.iter().find(|warning| warning.line == line_of(&source, "majority = "));
     assert_wins_falsely(&source, warning.expect("the search finds the false win"));
 }
 
 #[test]
 fn no_built_in_lesson_is_won_while_its_conclusion_is_false() {
-    let variants = by_tier(5, VARIANTS);
+    let variants = by_tier(5, SOLUTION_VARIANTS);
     let reports = in_parallel(library::library(), |card| {
         let mut report = String::new();
         for tested in test_conclusions(&card.lesson(), variants) {
             for warning in &tested.warnings {
                 report += &format!("{} {warning}\n  {}\n", card.id, warning.evidence.join("; "));
             }
-            if variants >= VARIANTS && tested.other_solutions == 0 {
+            if variants >= SOLUTION_VARIANTS && tested.other_solutions == 0 {
                 report += &format!("{} {}: no other solution was tested\n", card.id, tested.task);
             }
         }
@@ -174,7 +174,7 @@ fn an_unmarked_clause_and_an_exempted_node_count_as_unchecked() {
 fn every_statement_in_a_built_in_conclusion_is_a_claim_or_marked_as_general() {
     let mut unchecked = Vec::new();
     for card in library::library() {
-        for task in card.lesson().tasks.iter().filter(|task| task.kind == TaskKind::Act) {
+        for task in card.lesson().tasks.iter().filter(|task| task.kind == TaskKind::Exercise) {
             let parts = unchecked_parts(task.conclusion.get(Language::En).unwrap().text.source());
             unchecked.extend(parts.iter().map(|part| format!("{} {}: {part}", card.id, task.id.get_ref())));
         }

@@ -3,12 +3,15 @@
 use synod::i18n::Language;
 use synod::teaching::lesson::course;
 use synod::teaching::lesson::library::LessonCard;
-use synod::teaching::lesson::markup::plain;
+use synod::teaching::lesson::markup::plain_lines;
 
 /// The route with the Raft part first, and with the Paxos part first.
 pub fn both_orders() -> [Vec<&'static LessonCard>; 2] {
     [["agree", "raft", "paxos"], ["agree", "paxos", "raft"]].map(|parts| {
-        parts.iter().flat_map(|part| course::route().filter(move |card| card.chapter == *part)).collect()
+        parts
+            .iter()
+            .flat_map(|part| course::course_lessons().filter(move |card| card.chapter == *part))
+            .collect()
     })
 }
 
@@ -32,8 +35,8 @@ fn every_lesson_has_a_short_rule_without_markup() {
 
 #[test]
 fn the_route_has_at_most_fourteen_lessons_of_at_most_nine_pages() {
-    assert!((10..=14).contains(&course::route().count()));
-    for card in course::route() {
+    assert!((10..=14).contains(&course::course_lessons().count()));
+    for card in course::course_lessons() {
         assert!(card.lesson().tasks.len() <= 9, "{} has too many pages", card.id);
     }
 }
@@ -41,7 +44,7 @@ fn the_route_has_at_most_fourteen_lessons_of_at_most_nine_pages() {
 #[test]
 fn a_lesson_of_the_route_requires_only_earlier_ones_in_either_order() {
     for order in both_orders() {
-        assert_eq!(order.len(), course::route().count());
+        assert_eq!(order.len(), course::course_lessons().count());
         for (index, card) in order.iter().enumerate() {
             let is_earlier = |id: &String| order[..index].iter().any(|earlier| earlier.id == *id);
             assert!(card.requires.iter().all(is_earlier), "{} requires {:?}", card.id, card.requires);
@@ -82,6 +85,8 @@ fn the_first_question_marks_a_balance_wrong_only_as_a_certainty() {
         super::missions::open(&synod::teaching::lesson::lesson("one-server").unwrap(), "good-year");
     for (language, certainty) in [(Language::En, "Always"), (Language::Zh, "一定")] {
         runner.language = language;
-        assert!(runner.options()[..2].iter().all(|option| plain(option)[0].starts_with(certainty)));
+        assert!(
+            runner.answer_options()[..2].iter().all(|option| plain_lines(option)[0].starts_with(certainty))
+        );
     }
 }

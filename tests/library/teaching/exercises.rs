@@ -18,10 +18,10 @@ mod verdicts;
 /// Every exercise and `[goal]` of the course.
 fn exercises() -> Vec<(&'static LessonCard, String)> {
     let mut all = Vec::new();
-    for card in course::route() {
+    for card in course::course_lessons() {
         let lesson = card.lesson();
         for (index, task) in lesson.tasks.iter().enumerate() {
-            if task.kind == TaskKind::Act && !lesson.is_mission(index) {
+            if task.kind == TaskKind::Exercise && !lesson.is_mission(index) {
                 all.push((card, task.id.get_ref().clone()));
             }
         }
@@ -46,7 +46,7 @@ impl Game {
     }
 
     fn is_won(&self) -> bool {
-        self.runner.learner_run().unwrap().attempt.reached.is_some()
+        self.runner.learner_run().unwrap().attempt.solved_after_events.is_some()
     }
 
     /// Makes a move if it is possible. Fails if the verdict then disagrees with the text.
@@ -55,7 +55,7 @@ impl Game {
         if line == "undo" {
             self.runner.undo();
         } else {
-            self.runner.act(line, &mut |_| {}).ok();
+            self.runner.run_command(line, &mut |_| {}).ok();
         }
         if history(&self.runner).cursor() == before {
             return Ok(());
@@ -73,8 +73,8 @@ impl Game {
 
     /// Plays the solution with a few changes, and returns whether it wins. Seed 0 makes none.
     fn play_variation(&mut self, seed: u64) -> Result<bool, String> {
-        if let events @ 1.. = self.runner.learner_run().unwrap().attempt.events() {
-            self.runner.act(&format!("back {events}"), &mut |_| {}).unwrap();
+        if let events @ 1.. = self.runner.learner_run().unwrap().attempt.event_count() {
+            self.runner.run_command(&format!("back {events}"), &mut |_| {}).unwrap();
         }
         self.moves.clear();
 
@@ -191,7 +191,7 @@ fn the_check_refutes_each_exercise_without_its_avoid_condition() {
     in_parallel(exercises, |(card, task)| {
         let path = format!("{}/lessons/{}/{}.toml", env!("CARGO_MANIFEST_DIR"), card.chapter, card.id);
         let mut file: toml::Table = std::fs::read_to_string(path).unwrap().parse().unwrap();
-        let index = card.lesson().task(&task).unwrap();
+        let index = card.lesson().task_index(&task).unwrap();
         let table = if task == "goal" { &mut file["goal"] } else { &mut file["task"][index] };
 
         if table.as_table_mut().unwrap().remove("avoid").is_some() {
@@ -222,7 +222,7 @@ fn runs_that_version_0_8_misjudged_get_the_verdict_of_the_text() {
 #[test]
 fn an_exercise_refuses_the_moves_that_its_allow_list_lacks() {
     let mut runner = open(&lesson("paxos-adopt").unwrap(), "ask-others");
-    let refusal = runner.act("timeout n5", &mut |_| {}).unwrap_err();
+    let refusal = runner.run_command("timeout n5", &mut |_| {}).unwrap_err();
     assert!(format!("{refusal:?}").contains("lesson.not-allowed"), "{refusal:?}");
-    runner.act("deliver n5>n2", &mut |_| {}).unwrap();
+    runner.run_command("deliver n5>n2", &mut |_| {}).unwrap();
 }

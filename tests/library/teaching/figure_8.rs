@@ -32,16 +32,16 @@ fn mission_after(ending: &str) -> Runner {
 }
 
 fn why_missed(runner: &Runner) -> Option<String> {
-    runner.why_missed(&runner.facts())
+    runner.why_mission_is_lost(&runner.facts())
 }
 
 fn goals_reached(runner: &Runner) -> usize {
-    runner.conditions().iter().filter(|(_, is_reached)| *is_reached).count()
+    runner.conditions_with_status().iter().filter(|(_, is_reached)| *is_reached).count()
 }
 
 fn play(runner: &mut Runner, moves: &str) {
     for line in moves.split("; ") {
-        runner.act(line, &mut |_| {}).unwrap_or_else(|stop| panic!("{line}: {stop:?}"));
+        runner.run_command(line, &mut |_| {}).unwrap_or_else(|stop| panic!("{line}: {stop:?}"));
     }
 }
 
@@ -149,7 +149,7 @@ fn no_random_run_is_sent_back_while_the_deposit_is_at_risk() {
         play(&mut runner, random.one_of(&openings));
 
         let first_miss = (0..40).find_map(|_| {
-            runner.act(&random_move(&mut random), &mut |_| {}).ok();
+            runner.run_command(&random_move(&mut random), &mut |_| {}).ok();
             why_missed(&runner)
         });
         if let Some(why) = first_miss.filter(|why| why == SAFE || why == REPLACED) {

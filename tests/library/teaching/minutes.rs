@@ -8,7 +8,7 @@ use std::sync::Arc;
 use synod::i18n::Language;
 use synod::model::{Event, NodeId};
 use synod::teaching::lesson::library::{LessonCard, library};
-use synod::teaching::lesson::markup::{Block, plain};
+use synod::teaching::lesson::markup::{Block, plain_lines};
 use synod::teaching::lesson::runner::ParagraphKind;
 use synod::teaching::lesson::sheet::Click;
 use synod::teaching::lesson::{Lesson, Page, Runner, course};
@@ -21,7 +21,7 @@ const KEYS_AROUND_MISSION: usize = 1;
 const WORDS_PER_PHASE: usize = 20;
 
 fn words(blocks: &[Block]) -> usize {
-    plain(blocks).iter().map(|line| line.split_whitespace().count()).sum()
+    plain_lines(blocks).iter().map(|line| line.split_whitespace().count()).sum()
 }
 
 /// The words that a page adds to the one before it.
@@ -31,11 +31,11 @@ fn new_words(runner: &Runner) -> usize {
         return words(&runner.caption());
     }
 
-    let text = runner.text().into_iter().filter(|paragraph| paragraph.kind != ParagraphKind::Answered);
+    let text = runner.text().into_iter().filter(|paragraph| paragraph.kind != ParagraphKind::GivenAnswer);
     let mut blocks: Vec<Vec<Block>> = text.map(|paragraph| paragraph.blocks).collect();
-    blocks.extend(runner.options());
+    blocks.extend(runner.answer_options());
     if page == Page::Exercise {
-        blocks.extend(runner.conditions().into_iter().map(|(aim, _)| aim));
+        blocks.extend(runner.conditions_with_status().into_iter().map(|(aim, _)| aim));
     }
     blocks.iter().map(|blocks| words(blocks)).sum()
 }
@@ -45,13 +45,14 @@ fn new_words(runner: &Runner) -> usize {
 fn solve(runner: &mut Runner) -> usize {
     let played = &runner.playthrough().played_tasks[runner.position().task];
     let history = runner.playthrough().run.history();
-    let moments = history.path(played.end().moment).split_off(history.path(played.begin.moment).len());
+    let moments =
+        history.path(played.end_state().moment).split_off(history.path(played.start_state.moment).len());
     let moves: Vec<_> = moments.into_iter().map(|id| history.moment(id).unwrap().clone()).collect();
 
     let mut keys = 0;
     let mut selected: Option<NodeId> = None;
     for moment in moves {
-        if runner.learner_run().unwrap().attempt.reached.is_some() {
+        if runner.learner_run().unwrap().attempt.solved_after_events.is_some() {
             break;
         }
         let pending = runner.learner_run().unwrap().run.cluster().enabled_events();
@@ -67,7 +68,7 @@ fn solve(runner: &mut Runner) -> usize {
             }
             event => 1 + usize::from(std::mem::replace(&mut selected, event.node()) != event.node()),
         };
-        runner.change(|run| Ok(run.apply(&moment.event, &mut |_| {})?)).unwrap();
+        runner.change_learner_run(|run| Ok(run.apply(&moment.event, &mut |_| {})?)).unwrap();
     }
     keys
 }
@@ -76,7 +77,7 @@ fn solve(runner: &mut Runner) -> usize {
 fn solve_mission(runner: &mut Runner) -> String {
     let lines: Vec<String> = runner.task().commands().map(|command| command.command.to_string()).collect();
     for line in lines {
-        runner.act(&line, &mut |_| {}).unwrap();
+        runner.run_command(&line, &mut |_| {}).unwrap();
     }
     crate::screen::course::missions::solutions(runner.task().id.get_ref()).remove(0)
 }
@@ -84,10 +85,10 @@ fn solve_mission(runner: &mut Runner) -> String {
 /// The words on the last page of a lesson, and on each page of the course that follows it. Like the footer, buttons
 /// do not count.
 fn words_of_last_pages(card: &LessonCard, runner: &Runner) -> Vec<usize> {
-    let texts = runner.items().into_iter().filter(|item| item.click == Click::None);
+    let texts = runner.page_items().into_iter().filter(|item| item.click == Click::None);
     let mut pages = vec![texts.map(|item| words(&item.blocks)).sum()];
 
-    let part: Vec<_> = course::route().filter(|other| other.chapter == card.chapter).collect();
+    let part: Vec<_> = course::course_lessons().filter(|other| other.chapter == card.chapter).collect();
     if part.last().is_none_or(|last| last.id != card.id) {
         return pages;
     }
@@ -124,7 +125,7 @@ fn estimated_minutes(card: &LessonCard) -> f64 {
             words += moves.iter().filter(|input| **input == phase_key).count() * WORDS_PER_PHASE;
         } else if runner.position().page == Page::Exercise {
             keys += solve(&mut runner);
-        } else if !runner.options().is_empty() {
+        } else if !runner.answer_options().is_empty() {
             let played = &runner.playthrough().played_tasks[runner.position().task];
             runner.choose(played.correct_option(runner.task()).unwrap());
             keys += 1;
@@ -157,22 +158,23 @@ fn wrong_minutes<'a>(cards: impl Iterator<Item = &'a LessonCard>) -> Vec<String>
 
 #[test]
 fn each_lesson_of_the_route_states_the_minutes_that_it_takes() {
-    let wrong = wrong_minutes(course::route());
+    let wrong = wrong_minutes(course::course_lessons());
     assert!(wrong.is_empty(), "{wrong:#?}");
 }
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn each_optional_lesson_states_the_minutes_that_it_takes() {
-    let wrong =
-        wrong_minutes(library().iter().filter(|card| course::route().all(|other| other.id != card.id)));
+    let wrong = wrong_minutes(
+        library().iter().filter(|card| course::course_lessons().all(|other| other.id != card.id)),
+    );
     assert!(wrong.is_empty(), "{wrong:#?}");
 }
 
 #[test]
 fn the_first_chapter_and_either_protocol_take_at_most_an_hour() {
     for protocol in ["raft", "paxos"] {
-        let cards = || course::route().filter(|card| ["agree", protocol].contains(&card.chapter));
+        let cards = || course::course_lessons().filter(|card| ["agree", protocol].contains(&card.chapter));
         let estimate: f64 = cards().map(estimated_minutes).sum();
         assert!(estimate.round() <= 60.0, "{protocol} takes {estimate:.1} minutes");
         assert!(cards().map(|card| card.minutes).sum::<u32>() <= 60, "{protocol}");
@@ -184,7 +186,7 @@ fn the_manual_states_the_minutes_of_each_part() {
     let manual = include_str!("../../../docs/learning.md");
     for (chapter, row) in [("agree", "Why nodes must agree"), ("raft", "Raft"), ("paxos", "Paxos")] {
         let minutes: u32 =
-            course::route().filter(|card| card.chapter == chapter).map(|card| card.minutes).sum();
+            course::course_lessons().filter(|card| card.chapter == chapter).map(|card| card.minutes).sum();
         assert!(manual.contains(&format!("| {row} | {minutes} |")), "{row} takes {minutes} minutes");
     }
 }

@@ -34,7 +34,7 @@ pub fn alone(card: &LessonCard, mission: &str) -> Arc<Lesson> {
 
 pub fn open(lesson: &Arc<Lesson>, mission: &str) -> Runner {
     let mut runner = Runner::new(lesson.clone(), Language::En).unwrap();
-    runner.go_to(lesson.task(mission).unwrap());
+    runner.go_to(lesson.task_index(mission).unwrap());
     runner
 }
 
@@ -43,7 +43,7 @@ pub fn history(runner: &Runner) -> &History {
 }
 
 fn ticks(runner: &Runner) -> usize {
-    runner.conditions().iter().filter(|(_, is_reached)| *is_reached).count()
+    runner.conditions_with_status().iter().filter(|(_, is_reached)| *is_reached).count()
 }
 
 /// Follows a run, and counts the goals that it fulfills.
@@ -161,14 +161,14 @@ fn play(runner: &mut Runner, moves: &[String], endings: Endings, has_any_order: 
     let mut referee = Referee::new(endings, has_any_order, history(runner));
     let mut counts = Vec::new();
     for line in moves {
-        runner.act(line, &mut |_| {}).ok();
+        runner.run_command(line, &mut |_| {}).ok();
         let history = history(runner);
         counts.push(Count {
             ticked: ticks(runner),
             fulfilled: referee.goals_fulfilled(history),
             fingerprint: history.cluster().fingerprint(),
         });
-        if runner.learner_run().unwrap().attempt.reached.is_some() {
+        if runner.learner_run().unwrap().attempt.solved_after_events.is_some() {
             break;
         }
     }
@@ -178,7 +178,7 @@ fn play(runner: &mut Runner, moves: &[String], endings: Endings, has_any_order: 
 /// Checks that the saved record leads back to the last move that reached a goal.
 fn assert_resumes(runner: &Runner, resumed: &mut Runner, counts: &[Count], moves: &[String]) {
     let Some([_, saved]) = counts.windows(2).rfind(|pair| pair[0].ticked < pair[1].ticked) else { return };
-    resumed.resume(&runner.record());
+    resumed.resume(&runner.progress_record());
     assert_eq!(ticks(resumed), saved.ticked, "{moves:?}");
     assert_eq!(history(resumed).cluster().fingerprint(), saved.fingerprint, "{moves:?}");
 }
@@ -222,7 +222,7 @@ fn the_check_refutes_the_missions_of_version_0_7() {
         ("two-names", 64),
     ] {
         let lesson = released(mission);
-        let goals = lesson.tasks[0].expect.len();
+        let goals = lesson.tasks[0].win_conditions.len();
         let has_wrong_verdict = |seed: u64| {
             let mut runner = open(&lesson, mission);
             let moves = variation(&runner, seed, false);
@@ -248,7 +248,8 @@ fn a_hint_that_names_a_node_names_its_key() {
             for block in runner.every_hint().iter().flatten() {
                 for digit in (1..=5).map(|number| number.to_string()) {
                     let names_node = block.spans.iter().any(|span| span.text.contains(&format!("n{digit}")));
-                    let names_key = block.spans.iter().any(|span| span.style.key && span.text == digit);
+                    let names_key =
+                        block.spans.iter().any(|span| span.style.is_key_name && span.text == digit);
                     assert_eq!(names_node, names_key, "n{digit} in {block:?}");
                 }
             }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use synod::i18n::Language;
-use synod::teaching::lesson::markup::plain;
+use synod::teaching::lesson::markup::plain_lines;
 use synod::teaching::lesson::{Lesson, Runner, course};
 use synod::util::text_layout::width;
 
@@ -35,8 +35,9 @@ impl Scores {
     fn add_lesson(&mut self, runner: &Runner) {
         for (task, played) in runner.lesson().tasks.iter().zip(&runner.playthrough().played_tasks) {
             let Some(correct) = played.correct_option(task) else { continue };
-            let texts = task.options.iter().map(|option| runner.fill(&option.text, &played.begin.facts));
-            let widths: Vec<usize> = texts.map(|blocks| width(&plain(&blocks).join(" "))).collect();
+            let texts =
+                task.options.iter().map(|option| runner.fill(&option.text, &played.start_state.facts));
+            let widths: Vec<usize> = texts.map(|blocks| width(&plain_lines(&blocks).join(" "))).collect();
             self.add_question(&widths, correct);
         }
     }
@@ -46,7 +47,7 @@ impl Scores {
 fn choosing_the_shortest_or_the_longest_option_is_about_as_good_as_guessing() {
     for language in Language::all() {
         let mut parts: BTreeMap<&str, Scores> = BTreeMap::new();
-        for card in course::route() {
+        for card in course::course_lessons() {
             let lesson: Arc<Lesson> = synod::teaching::lesson::lesson(&card.id).unwrap();
             parts.entry(card.chapter).or_default().add_lesson(&Runner::new(lesson, language).unwrap());
         }

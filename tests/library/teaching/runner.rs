@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 use synod::i18n::Language;
-use synod::teaching::lesson::markup::plain;
+use synod::teaching::lesson::markup::plain_lines;
 use synod::teaching::lesson::playthrough::Playthrough;
 use synod::teaching::lesson::runner::{Page, ParagraphKind};
 use synod::teaching::lesson::{Lesson, Runner};
@@ -70,11 +70,11 @@ fn at(task: usize) -> Runner {
 
 /// The text of the page, a line for each paragraph.
 fn page_text(runner: &Runner) -> String {
-    runner.text().iter().map(|part| plain(&part.blocks).join("/")).collect::<Vec<_>>().join("\n")
+    runner.text().iter().map(|part| plain_lines(&part.blocks).join("/")).collect::<Vec<_>>().join("\n")
 }
 
 fn act(runner: &mut Runner, line: &str) -> Result<(), String> {
-    runner.act(line, &mut |_| {}).map_err(|stop| format!("{stop:?}"))
+    runner.run_command(line, &mut |_| {}).map_err(|stop| format!("{stop:?}"))
 }
 
 #[test]
@@ -98,7 +98,7 @@ fn a_task_is_read_page_by_page_and_each_text_keeps_its_values() {
     runner.advance().unwrap();
     let then = page_text(&runner);
     assert!(then.starts_with("Step 1\nThen "), "{then}");
-    let animation = runner.animated_part().unwrap();
+    let animation = runner.animation_range().unwrap();
     assert!(animation.history.depth(animation.to) > animation.history.depth(animation.from));
     runner.advance().unwrap();
     assert!(page_text(&runner).starts_with(&format!("{then}\nBack at ")), "{}", page_text(&runner));
@@ -116,11 +116,11 @@ fn learners_act_on_their_own_run_without_later_states() {
     assert!(act(&mut runner, "step").unwrap_err().contains("by-hand"));
     assert!(act(&mut runner, "break forget-vote").unwrap_err().contains("not-allowed"));
     act(&mut runner, "crash n1").unwrap();
-    assert!(runner.advance().is_err() && !runner.conditions()[0].1);
+    assert!(runner.advance().is_err() && !runner.conditions_with_status()[0].1);
     assert!(runner.undo() && !runner.undo(), "no further than where he began");
     assert_eq!(runner.facts().step, here);
     act(&mut runner, "crash n2").unwrap();
-    assert!(runner.conditions()[0].1);
+    assert!(runner.conditions_with_status()[0].1);
     runner.advance().unwrap();
     assert_eq!((runner.position().page, page_text(&runner).as_str()), (Page::Answer, "Down: n2"));
     assert!(runner.back() && runner.position().page == Page::Exercise, "as he left it");
@@ -143,14 +143,14 @@ fn the_lessons_run_is_shown_if_the_conclusion_is_false_for_the_learners() {
 fn the_solution_plays_after_the_last_hint() {
     let mut runner = at(1);
     for hint in ["First", "Second"] {
-        assert!(runner.hint() && page_text(&runner).ends_with(hint));
+        assert!(runner.show_next_hint() && page_text(&runner).ends_with(hint));
     }
-    assert!(runner.hint());
+    assert!(runner.show_next_hint());
     assert_eq!((runner.position().page, page_text(&runner).as_str()), (Page::Animation(0), "n2 stops."));
     runner.advance().unwrap();
     assert_eq!(runner.position().page, Page::Answer);
     assert!(runner.back() && runner.back() && runner.position().page == Page::Exercise);
-    assert_eq!(runner.record().hints["turn"], 2);
+    assert_eq!(runner.progress_record().hints["turn"], 2);
 }
 
 #[test]
@@ -163,21 +163,21 @@ fn the_twin_has_run_the_same_commands() {
 #[test]
 fn a_goal_counts_events_and_checks_what_to_avoid() {
     let mut runner = at(3);
-    assert_eq!(runner.position().tasks, 4);
+    assert_eq!(runner.position().task_count, 4);
     assert!(act(&mut runner, "crash n1").unwrap_err().contains("not-allowed"));
     for _ in 0..3 {
         act(&mut runner, "fire n3 heartbeat").unwrap();
     }
     act(&mut runner, "restart n2").unwrap();
-    assert_eq!(runner.record().best, Some(4));
+    assert_eq!(runner.progress_record().fewest_events, Some(4));
     for _ in 0..4 {
         assert!(runner.undo());
     }
     act(&mut runner, "restart n2").unwrap();
-    assert_eq!(runner.record().best, Some(1));
+    assert_eq!(runner.progress_record().fewest_events, Some(1));
     runner.advance().unwrap();
     assert_eq!(runner.position().page, Page::End);
-    assert!(runner.advance().is_err() && runner.record().finished);
+    assert!(runner.advance().is_err() && runner.progress_record().finished);
 
     let mut runner = at(3);
     for _ in 0..3 {
@@ -194,7 +194,10 @@ fn golf_compares_with_par_once_solved_and_keeps_the_best_score() {
     let mut runner = begin();
     runner.go_to(3);
     act(&mut runner, "fire n3 heartbeat").unwrap();
-    assert!(!runner.offers_best() && !page_text(&runner).contains("solved in"), "nobody is told before");
+    assert!(
+        !runner.offers_best_solution() && !page_text(&runner).contains("solved in"),
+        "nobody is told before"
+    );
     act(&mut runner, "restart n2").unwrap();
     runner.advance().unwrap();
     assert!(
@@ -202,13 +205,13 @@ fn golf_compares_with_par_once_solved_and_keeps_the_best_score() {
         "{}",
         page_text(&runner)
     );
-    assert!(runner.hint(), "the best way is an animation");
+    assert!(runner.show_next_hint(), "the best way is an animation");
     assert_eq!(runner.position().page, Page::Animation(0));
     while runner.advance().is_ok() {}
     let mut again = begin();
-    again.resume(&runner.record());
+    again.resume(&runner.progress_record());
     assert_eq!(
-        (again.position().task, again.record().best),
+        (again.position().task, again.progress_record().fewest_events),
         (0, Some(2)),
         "it begins anew, and the best stays"
     );
@@ -217,11 +220,11 @@ fn golf_compares_with_par_once_solved_and_keeps_the_best_score() {
 #[test]
 fn a_lesson_continues_where_it_was_left() {
     let mut runner = at(1);
-    runner.hint();
+    runner.show_next_hint();
     let mut again = story();
-    again.resume(&runner.record());
+    again.resume(&runner.progress_record());
     assert_eq!((again.position(), page_text(&again)), (runner.position(), page_text(&runner)));
-    let mut record = runner.record();
+    let mut record = runner.progress_record();
     record.task = Some(String::from("gone"));
     again = story();
     again.resume(&record);
@@ -237,10 +240,10 @@ fn an_exam_question_says_when_its_picture_shows_a_bug() {
         let mut runner = Runner::new(lesson.clone(), Language::En).unwrap();
         runner.go_to(lesson.tasks.len() - 1);
         while runner.position().page != Page::Exam {
-            runner.skip().unwrap();
+            runner.advance_without_answer().unwrap();
         }
 
-        let first_line = plain(&runner.items()[0].blocks).concat();
+        let first_line = plain_lines(&runner.page_items()[0].blocks).concat();
         assert_eq!(first_line.contains("injected bug"), has_bug, "{name}: {first_line}");
     }
 }

@@ -5,7 +5,7 @@ use serde::Deserialize;
 use std::sync::Arc;
 use synod::model::Diagnostic;
 use synod::teaching::lesson::file::LessonFile;
-use synod::teaching::lesson::markup::{Block, Text, plain};
+use synod::teaching::lesson::markup::{Block, Text, plain_lines};
 use toml::Spanned;
 
 fn read(source: &str) -> Result<Text, Diagnostic> {
@@ -24,13 +24,13 @@ fn filled(source: &str, lines: &[&str]) -> Vec<Block> {
 #[test]
 fn a_text_becomes_blocks_of_styled_spans() {
     let blocks = filled("One *two* **three** `four`.\n\n- a\n- b\n  1. c\n\nEnd", &[]);
-    assert_eq!(plain(&blocks), ["One two three four.", "- a", "- b", "  1. c", "End"]);
+    assert_eq!(plain_lines(&blocks), ["One two three four.", "- a", "- b", "  1. c", "End"]);
     let looks = blocks[0].spans.iter().map(|span| (span.style.emphasis, span.style.strong, span.style.code));
     let no = (false, false, false);
     let right = [no, (true, false, false), no, (false, true, false), no, (false, false, true), no];
     assert!(looks.eq(right));
     let blocks = filled("请**注意：**这里说**“好”**了", &[]);
-    assert_eq!((plain(&blocks), blocks[0].spans.len()), (vec!["请注意：这里说“好”了".into()], 5));
+    assert_eq!((plain_lines(&blocks), blocks[0].spans.len()), (vec!["请注意：这里说“好”了".into()], 5));
 }
 
 #[test]
@@ -38,21 +38,28 @@ fn values_and_keys_are_substituted_and_never_parsed_as_markup() {
     let source =
         "Term {{ n1.current_term }}, `{{ n1.log[0].command }}`: {{ key(\"crash\") }}, {{ key('x') }}.";
     let blocks = filled(source, &["plant n1 term=7 log=7:*a*[[b|c]]"]);
-    assert_eq!(plain(&blocks), ["Term 7, *a*[[b|c]]: k, x."]);
+    assert_eq!(plain_lines(&blocks), ["Term 7, *a*[[b|c]]: k, x."]);
     let spans = &blocks[0].spans;
-    assert!(spans[1].style.value && spans[3].style.value && spans[3].style.code && spans[5].style.key);
+    assert!(
+        spans[1].style.is_placeholder_value
+            && spans[3].style.is_placeholder_value
+            && spans[3].style.code
+            && spans[5].style.is_key_name
+    );
     let blocks = filled("**{{ n1.current_term }}**, *{{ n2.current_term }}*x {{ n1.current_term }}\n二", &[]);
-    assert_eq!(plain(&blocks), ["0, 0x 0二"], "a value is a word");
+    assert_eq!(plain_lines(&blocks), ["0, 0x 0二"], "a value is a word");
 }
 
 #[test]
 fn claims_and_sources_are_listed_with_their_locations() {
     let source = "一 [[a|n1 {{ n1.current_term }}]] b [[src:pms]].";
     let text = read(source).unwrap();
-    let marks =
-        text.references.iter().map(|mark| (mark.id.as_str(), mark.is_source, &source[mark.at.clone()]));
+    let marks = text
+        .references
+        .iter()
+        .map(|mark| (mark.id.as_str(), mark.is_source, &source[mark.byte_range.clone()]));
     assert!(marks.eq([("a", false, "[[a|n1 {{ n1.current_term }}]]"), ("pms", true, "[[src:pms]]")]));
-    assert_eq!(plain(&filled(source, &[])), ["一 n1 0 b."], "a source is behind a key");
+    assert_eq!(plain_lines(&filled(source, &[])), ["一 n1 0 b."], "a source is behind a key");
 }
 
 #[test]
@@ -61,7 +68,7 @@ fn a_table_has_a_block_for_each_row_with_its_cells() {
         "So:\n\n| | who |\n|---|---|\n| *a* | {{ n1.current_term }} b [[src:x]] |",
         &["plant n1 term=7"],
     );
-    assert_eq!(plain(&blocks), ["So:", " | who", "a | 7 b"]);
+    assert_eq!(plain_lines(&blocks), ["So:", " | who", "a | 7 b"]);
     let cells = |row: &Block| serde_json::to_value(row).unwrap()["cells"].clone();
     let [head, row] = [cells(&blocks[1]), cells(&blocks[2])];
     assert!(row[0][0]["style"]["emphasis"] == true && row[1][0]["style"]["value"] == true);
@@ -70,7 +77,7 @@ fn a_table_has_a_block_for_each_row_with_its_cells() {
 
 #[test]
 fn a_line_break_becomes_a_space_only_between_words() {
-    assert_eq!(plain(&filled("one\ntwo\n一\n二", &[])), ["one two一二"]);
+    assert_eq!(plain_lines(&filled("one\ntwo\n一\n二", &[])), ["one two一二"]);
 }
 
 #[test]
@@ -107,7 +114,7 @@ fn a_position_in_a_text_maps_back_to_the_file() {
     ] {
         let One { text } = toml::from_str(written).unwrap();
         let at = text.get_ref().find('@').unwrap();
-        let found = LessonFile::new(written.into()).inside(&text, at);
+        let found = LessonFile::new(written.into()).file_offset_in_string(&text, at);
         assert_eq!(found, written.find('@').unwrap(), "{written}");
     }
 }
@@ -132,8 +139,8 @@ fn a_timeline_draws_the_requests_of_the_run() {
         ["fire n1 election", "settle", "request n1 x=1", "read n2 x local", "settle", "request n1 y+=2"];
     let bars =
         ["A write x=1 | ├───────────┤", "B read x=nil | ····├───┤", "C write y+=2 | ················├╌?"];
-    assert_eq!(plain(&filled("{{ timeline() }}", &run)), bars);
-    let marked = plain(&filled("Before\n\n{{ timeline('order') }}\n\nAfter", &run));
+    assert_eq!(plain_lines(&filled("{{ timeline() }}", &run)), bars);
+    let marked = plain_lines(&filled("Before\n\n{{ timeline('order') }}\n\nAfter", &run));
     assert_eq!(
         marked,
         ["Before", "A write x=1 | ├───────●───┤", "B read x=nil | ····├─●─┤", bars[2], "After"]

@@ -11,26 +11,26 @@ use crate::util::text::escape_controls;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Assumption {
     /// This column has no role, and does not matter.
-    Column(String),
+    IgnoredColumn(String),
     /// Rows that differ only in this column of attempts are separate operations.
-    Attempts(String),
+    AttemptsAreSeparate(String),
     /// This field does not matter. It belongs to an event of Jepsen or to a whole JSON file, so it can have no role.
-    Field(String),
+    IgnoredField(String),
     /// The cells of a column that their operations do not use, of which this is the first, do not matter.
-    Cell { heading: String, example: Excerpt },
+    IgnoredCells { heading: String, example: Excerpt },
     /// The text that is not part of an operation, of which this is the first, does not matter.
-    Text(Excerpt),
+    IgnoredText(Excerpt),
     /// The clock did not start over between these lines.
-    TwentyFourHours([usize; 2]),
+    NoClockWrap { between_lines: [usize; 2] },
     /// The times are precise enough, although most operations share theirs.
-    CoarseTimes,
+    TimesArePreciseEnough,
     /// A client's calls at equal times came in the order of their rows. The violation in this line depends on it.
-    ClientOrder(usize),
+    RowOrderBreaksTies { line: usize },
     /// Collections such as this one can be compared as text.
-    Collections(Excerpt),
+    CollectionsCompareAsText(Excerpt),
     /// Keys without a stated initial value start as `nil`. The violation in this line depends on it, and goes away with
-    /// the `others`, which are empty if they are not known or cannot be listed.
-    Initial { line: usize, others: Vec<InitialValue> },
+    /// the `other_values`, which are empty if they are not known or cannot be listed.
+    KeysStartAsNil { violation_line: usize, other_values: Vec<InitialValue> },
 }
 
 /// A part of the file, for a report to quote.
@@ -43,31 +43,31 @@ pub(crate) struct Excerpt {
 impl Assumption {
     /// That this `unread` part of a file's `text` does not matter.
     pub(super) fn about_text(text: &str, unread: &str) -> Assumption {
-        Assumption::Text(Excerpt {
+        Assumption::IgnoredText(Excerpt {
             line: LineCounter::new(text).advance_to(unread),
             text: unread.trim().into(),
         })
     }
 
     /// The name by which `--accept` confirms it. Initial values are confirmed by stating them.
-    pub(crate) fn name(&self) -> Option<String> {
+    pub(crate) fn accept_name(&self) -> Option<String> {
         let name = match self {
-            Assumption::Column(name)
-            | Assumption::Attempts(name)
-            | Assumption::Field(name)
-            | Assumption::Cell { heading: name, .. } => name,
-            Assumption::Text(_) => "unread-text",
-            Assumption::TwentyFourHours(_) => "24-hour-clock",
-            Assumption::CoarseTimes => "coarse-times",
-            Assumption::ClientOrder(_) => "client-order",
-            Assumption::Collections(_) => "collections",
-            Assumption::Initial { .. } => return None,
+            Assumption::IgnoredColumn(name)
+            | Assumption::AttemptsAreSeparate(name)
+            | Assumption::IgnoredField(name)
+            | Assumption::IgnoredCells { heading: name, .. } => name,
+            Assumption::IgnoredText(_) => "unread-text",
+            Assumption::NoClockWrap { .. } => "24-hour-clock",
+            Assumption::TimesArePreciseEnough => "coarse-times",
+            Assumption::RowOrderBreaksTies { .. } => "client-order",
+            Assumption::CollectionsCompareAsText(_) => "collections",
+            Assumption::KeysStartAsNil { .. } => return None,
         };
         // The name is copied from a report, which cannot print control characters.
         Some(escape_controls(name).into())
     }
 
     pub(crate) fn is_among(&self, accepted: &[String]) -> bool {
-        self.name().is_some_and(|name| accepted.iter().any(|word| word.eq_ignore_ascii_case(&name)))
+        self.accept_name().is_some_and(|name| accepted.iter().any(|word| word.eq_ignore_ascii_case(&name)))
     }
 }

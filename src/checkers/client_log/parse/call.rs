@@ -1,8 +1,8 @@
 //! One operation with its result, as people write it: `write x 1`, `put(x, 1)`, `get(x) -> 1`, `W(x)1`, `x.read() = 1`,
 //! `Wx1` or `x := 1`.
 //!
-//! Every notation is first reduced to a [`Kind`] and a flat list of [`Argument`]s: the key, then the values, then the
-//! result. [`build`] makes the operation from those.
+//! Every notation is first reduced to an [`OperationKind`] and a flat list of [`Argument`]s: the key, then the values,
+//! then the result. [`build`] makes the operation from those.
 //!
 //! A *connector* is a sign such as `->`, `=` or `,`, which only separates arguments. A *token* is a word or a
 //! parenthesis. A history of a single register may leave out the key, which is then empty.
@@ -20,7 +20,7 @@ const RETURNS: [&str; 3] = ["returns", "returned", "返回"];
 
 /// What an operation does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Kind {
+pub(crate) enum OperationKind {
     Read,
     Write,
     Append,
@@ -30,12 +30,12 @@ pub(crate) enum Kind {
 }
 
 /// Each kind of operation, with the words that name it in any letter case.
-const NAMES: [(Kind, &[&str]); 5] = [
-    (Kind::Read, &["read", "get", "r", "rd", "load", "读"]),
-    (Kind::Write, &["write", "put", "w", "wr", "set", "store", "写"]),
-    (Kind::Append, &["append", "追加"]),
+const NAMES: [(OperationKind, &[&str]); 5] = [
+    (OperationKind::Read, &["read", "get", "r", "rd", "load", "读"]),
+    (OperationKind::Write, &["write", "put", "w", "wr", "set", "store", "写"]),
+    (OperationKind::Append, &["append", "追加"]),
     (
-        Kind::Cas,
+        OperationKind::Cas,
         &[
             "cas",
             "compare-and-set",
@@ -46,15 +46,15 @@ const NAMES: [(Kind, &[&str]); 5] = [
             "compare_and_swap",
         ],
     ),
-    (Kind::Delete, &["delete", "del", "remove", "删除"]),
+    (OperationKind::Delete, &["delete", "del", "remove", "删除"]),
 ];
 
-impl Kind {
-    pub(super) fn all() -> impl Iterator<Item = Kind> {
+impl OperationKind {
+    pub(super) fn all() -> impl Iterator<Item = OperationKind> {
         NAMES.iter().map(|(kind, _)| *kind)
     }
 
-    pub(super) fn named(word: &str) -> Option<Kind> {
+    pub(super) fn named(word: &str) -> Option<OperationKind> {
         NAMES.iter().find(|(_, names)| is_one_of(word, names)).map(|(kind, _)| *kind)
     }
 
@@ -62,13 +62,13 @@ impl Kind {
         NAMES.iter().find(|(kind, _)| *kind == self).map_or("", |(_, names)| names[0])
     }
 
-    pub(super) fn of(action: &Action) -> Kind {
+    pub(super) fn of(action: &Action) -> OperationKind {
         match action {
-            Action::Read(_) | Action::OpenRead(_) => Kind::Read,
-            Action::Write(None) => Kind::Delete,
-            Action::Write(Some(_)) | Action::Transaction(_) => Kind::Write,
-            Action::Append(_) => Kind::Append,
-            Action::Cas { .. } => Kind::Cas,
+            Action::Read(_) | Action::OpenRead(_) => OperationKind::Read,
+            Action::Write(None) => OperationKind::Delete,
+            Action::Write(Some(_)) | Action::Transaction(_) => OperationKind::Write,
+            Action::Append(_) => OperationKind::Append,
+            Action::Cas { .. } => OperationKind::Cas,
         }
     }
 
@@ -76,35 +76,35 @@ impl Kind {
     pub(super) fn argument_count(self) -> usize {
         match self {
             // The key, and the result or the value.
-            Kind::Read | Kind::Write | Kind::Append => 2,
+            OperationKind::Read | OperationKind::Write | OperationKind::Append => 2,
             // The key, the expected value, the new value and the result.
-            Kind::Cas => 4,
-            Kind::Delete => 1,
+            OperationKind::Cas => 4,
+            OperationKind::Delete => 1,
         }
     }
 
     /// The number of values that the request has.
     fn sent_count(self) -> usize {
         match self {
-            Kind::Read | Kind::Delete => 0,
-            Kind::Write | Kind::Append => 1,
-            Kind::Cas => 2,
+            OperationKind::Read | OperationKind::Delete => 0,
+            OperationKind::Write | OperationKind::Append => 1,
+            OperationKind::Cas => 2,
         }
     }
 
     /// Whether a word only says that a write or an append has succeeded.
     fn is_acknowledged_by(self, word: &str) -> bool {
-        matches!(self, Kind::Write | Kind::Append) && is_one_of(word, &SUCCESS)
+        matches!(self, OperationKind::Write | OperationKind::Append) && is_one_of(word, &SUCCESS)
     }
 
     /// The catalog key of the error that shows how to write the operation.
     pub(super) fn usage(self) -> &'static str {
         match self {
-            Kind::Read => "linearizable.usage-read",
-            Kind::Write => "linearizable.usage-write",
-            Kind::Append => "linearizable.usage-append",
-            Kind::Cas => "linearizable.usage-cas",
-            Kind::Delete => "linearizable.usage-delete",
+            OperationKind::Read => "linearizable.usage-read",
+            OperationKind::Write => "linearizable.usage-write",
+            OperationKind::Append => "linearizable.usage-append",
+            OperationKind::Cas => "linearizable.usage-cas",
+            OperationKind::Delete => "linearizable.usage-delete",
         }
     }
 }
@@ -113,14 +113,14 @@ impl Kind {
 #[derive(Clone)]
 pub(super) struct Argument<'a> {
     /// Where it is in the input.
-    pub at: &'a str,
-    /// Its text. It differs from `at` if it was unquoted, or is only implied.
-    pub word: Cow<'a, str>,
+    pub source: &'a str,
+    /// Its text. It differs from `source` if it was unquoted, or is only implied.
+    pub text: Cow<'a, str>,
 }
 
 impl<'a> From<&'a str> for Argument<'a> {
     fn from(word: &'a str) -> Argument<'a> {
-        Argument { at: word, word: word.into() }
+        Argument { source: word, text: word.into() }
     }
 }
 
@@ -140,65 +140,65 @@ pub(super) enum Reply {
 
 /// Makes an operation from its key, its values and its result. `end` is where a missing one is reported.
 pub(super) fn build<'a>(
-    kind: Kind,
+    kind: OperationKind,
     arguments: &[Argument<'a>],
     reply: Reply,
     end: &'a str,
 ) -> Parsed<'a, Call> {
-    let too_few = Problem { key: kind.usage(), at: end };
+    let too_few = Problem { message_key: kind.usage(), source: end };
     let (key, values) = arguments.split_first().ok_or(too_few)?;
 
     let mut sent = values.iter().take(kind.sent_count());
-    if let Some(open) = sent.find(|value| is_one_of(&value.word, &["?"])) {
-        return Err(Problem { key: "linearizable.open-write", at: open.at });
+    if let Some(open) = sent.find(|value| is_one_of(&value.text, &["?"])) {
+        return Err(Problem { message_key: "linearizable.open-write", source: open.source });
     }
 
     let action = match kind {
-        Kind::Read => match reply {
+        OperationKind::Read => match reply {
             Reply::Received => read_with_result(values.first().ok_or(too_few)?),
             Reply::Missing => Action::Read(None),
         },
-        Kind::Write => Action::Write(value_of(&values.first().ok_or(too_few)?.word)),
-        Kind::Delete => Action::Write(None),
-        Kind::Append => append_of(values.first().ok_or(too_few)?)?,
-        Kind::Cas => {
+        OperationKind::Write => Action::Write(value_of(&values.first().ok_or(too_few)?.text)),
+        OperationKind::Delete => Action::Write(None),
+        OperationKind::Append => append_of(values.first().ok_or(too_few)?)?,
+        OperationKind::Cas => {
             let [expected, new, results @ ..] = values else { return Err(too_few) };
             let succeeded = match reply {
                 Reply::Received => is_cas_success(results.first().ok_or(too_few)?)?,
                 Reply::Missing => true,
             };
-            Action::Cas { expected: value_of(&expected.word), new: value_of(&new.word), succeeded }
+            Action::Cas { expected: value_of(&expected.text), new: value_of(&new.text), succeeded }
         }
     };
 
     // Only an acknowledgment such as `ok` may follow.
     for extra in arguments.iter().skip(kind.argument_count()) {
-        if !is_one_of(&extra.word, &SUCCESS) {
-            return Err(Problem { key: "linearizable.extra", at: extra.at });
+        if !is_one_of(&extra.text, &SUCCESS) {
+            return Err(Problem { message_key: "linearizable.extra", source: extra.source });
         }
     }
-    Ok(Call { key: text_of(&key.word), action })
+    Ok(Call { key: text_of(&key.text), action })
 }
 
 /// A read that returned this result. The result `?` asks which values it may return.
 fn read_with_result(result: &Argument<'_>) -> Action {
-    if is_one_of(&result.word, &["?"]) {
+    if is_one_of(&result.text, &["?"]) {
         Action::OpenRead(Vec::new())
     } else {
-        Action::Read(value_of(&result.word))
+        Action::Read(value_of(&result.text))
     }
 }
 
 fn append_of<'a>(text: &Argument<'a>) -> Parsed<'a, Action> {
-    if text.word == "nil" {
-        return Err(Problem { key: "linearizable.append-nil", at: text.at });
+    if text.text == "nil" {
+        return Err(Problem { message_key: "linearizable.append-nil", source: text.source });
     }
-    Ok(Action::Append(text_of(&text.word)))
+    Ok(Action::Append(text_of(&text.text)))
 }
 
 /// Reads the result of a compare-and-set.
 fn is_cas_success<'a>(result: &Argument<'a>) -> Parsed<'a, bool> {
-    cas_result(&result.word).ok_or(Problem { key: "linearizable.cas-result", at: result.at })
+    cas_result(&result.text).ok_or(Problem { message_key: "linearizable.cas-result", source: result.source })
 }
 
 /// Whether a word says that a comparison has succeeded or that it has failed.
@@ -207,12 +207,12 @@ pub(super) fn cas_result(word: &str) -> Option<bool> {
 }
 
 /// The kind of the operation that a text names or begins with.
-pub(super) fn kind_of(text: &str) -> Parsed<'_, Kind> {
-    if let Some(kind) = Kind::named(text) {
+pub(super) fn kind_of(text: &str) -> Parsed<'_, OperationKind> {
+    if let Some(kind) = OperationKind::named(text) {
         return Ok(kind);
     }
     let mut words = Words::new(text);
-    let name = words.token()?.ok_or(Problem { key: "linearizable.incomplete", at: text })?;
+    let name = words.token()?.ok_or(Problem { message_key: "linearizable.incomplete", source: text })?;
     Ok(PartialCall::begin(name, &mut words)?.kind)
 }
 
@@ -223,7 +223,7 @@ pub(super) fn kind_of(text: &str) -> Parsed<'_, Kind> {
 pub(super) fn read(text: &str, reply: Reply) -> Parsed<'_, Call> {
     let mut words = Words::new(text);
     let name = words.require("linearizable.incomplete")?;
-    let Some(kind) = Kind::named(name) else { return read_punctuated(text, Vec::new(), reply) };
+    let Some(kind) = OperationKind::named(name) else { return read_punctuated(text, Vec::new(), reply) };
 
     let mut arguments: Vec<Argument<'_>> = Vec::new();
     while let Some(word) = words.next()? {
@@ -241,13 +241,13 @@ pub(super) fn read(text: &str, reply: Reply) -> Parsed<'_, Call> {
 /// Whether some words have a sign where it must be punctuation, as in `read x: 1`, `read x ->1` or `write (x, 1)`.
 fn has_punctuation(arguments: &[Argument<'_>]) -> bool {
     let [key, values @ ..] = arguments else { return false };
-    let key_is_connector = strip_connector(key.at) == Some("");
-    let last_char_of_key = key.at.char_indices().next_back().map_or("", |(at, _)| &key.at[at..]);
+    let key_is_connector = strip_connector(key.source) == Some("");
+    let last_char_of_key = key.source.char_indices().next_back().map_or("", |(at, _)| &key.source[at..]);
 
     key_is_connector
-        || begins_with_parenthesis(key.at)
+        || begins_with_parenthesis(key.source)
         || begins_with_sign(last_char_of_key)
-        || values.iter().any(|value| begins_with_sign(value.at))
+        || values.iter().any(|value| begins_with_sign(value.source))
 }
 
 fn begins_with_sign(text: &str) -> bool {
@@ -265,11 +265,11 @@ pub(super) fn read_punctuated<'a>(
     reply: Reply,
 ) -> Parsed<'a, Call> {
     let mut words = Words::new(text);
-    let name = words.token()?.ok_or(Problem { key: "linearizable.incomplete", at: text })?;
+    let name = words.token()?.ok_or(Problem { message_key: "linearizable.incomplete", source: text })?;
     let call = read_after_name(name, &mut words, last_arguments, reply)?;
 
     match words.token()? {
-        Some(extra) => Err(Problem { key: "linearizable.extra", at: extra }),
+        Some(extra) => Err(Problem { message_key: "linearizable.extra", source: extra }),
         None => Ok(call),
     }
 }
@@ -294,11 +294,11 @@ fn read_after_name<'a>(
     // An acknowledgment is not an argument, whether it is in another cell or in the text.
     let kind = call.kind;
     call.arguments
-        .extend(last_arguments.into_iter().filter(|argument| !kind.is_acknowledged_by(&argument.word)));
+        .extend(last_arguments.into_iter().filter(|argument| !kind.is_acknowledged_by(&argument.text)));
     words.skip(&SUCCESS)?;
 
     if call.omits_key() || call.has_only_value() {
-        let empty_key = Argument { at: name, word: "".into() };
+        let empty_key = Argument { source: name, text: "".into() };
         call.arguments.insert(0, empty_key);
     }
     build(kind, &call.arguments, reply, words.rest)
@@ -308,7 +308,7 @@ fn read_after_name<'a>(
 /// key, the values and the result in `x.cas(1, 2) ok`.
 struct PartialCall<'a> {
     name: &'a str,
-    kind: Kind,
+    kind: OperationKind,
     arguments: Vec<Argument<'a>>,
     has_parentheses: bool,
     /// How many of the arguments were attached to the name.
@@ -328,9 +328,9 @@ impl<'a> PartialCall<'a> {
         let (kind, arguments) = if !is_short_key && let Some(parts) = split_name(name, has_parentheses) {
             parts
         } else if is_assignment && !has_parentheses {
-            (Kind::Write, vec![name.into()])
+            (OperationKind::Write, vec![name.into()])
         } else {
-            return Err(Problem { key: "linearizable.operation", at: name });
+            return Err(Problem { message_key: "linearizable.operation", source: name });
         };
 
         let count_in_name = arguments.len();
@@ -348,8 +348,9 @@ impl<'a> PartialCall<'a> {
                 return Ok(());
             }
 
-            let argument =
-                words.token()?.ok_or(Problem { key: "linearizable.unclosed-call", at: self.name })?;
+            let argument = words
+                .token()?
+                .ok_or(Problem { message_key: "linearizable.unclosed-call", source: self.name })?;
             self.arguments.push(argument.into());
             self.count_in_parentheses += 1;
         }
@@ -375,15 +376,17 @@ impl<'a> PartialCall<'a> {
 
     /// Whether the parentheses have no room for a key, as in `read()` and `cas(1, 2)`.
     fn omits_key(&self) -> bool {
-        let count_without_key = if self.kind == Kind::Cas { 2 } else { 0 };
+        let count_without_key = if self.kind == OperationKind::Cas { 2 } else { 0 };
         self.has_parentheses && self.count_in_name == 0 && self.count_in_parentheses == count_without_key
     }
 
     /// Whether the only argument is a value, as in `write(a)` and `R(1)`. In `R(x)`, it is a key that lacks its result.
     fn has_only_value(&self) -> bool {
         let [argument] = &self.arguments[..] else { return false };
-        let is_numeric = argument.word.starts_with(|ch: char| ch.is_ascii_digit());
-        self.count_in_parentheses == 1 && self.kind != Kind::Delete && (self.kind != Kind::Read || is_numeric)
+        let is_numeric = argument.text.starts_with(|ch: char| ch.is_ascii_digit());
+        self.count_in_parentheses == 1
+            && self.kind != OperationKind::Delete
+            && (self.kind != OperationKind::Read || is_numeric)
     }
 }
 
@@ -394,25 +397,25 @@ fn belongs_to_other_call(token: &str, mut rest: Words<'_>) -> bool {
 
 /// Splits a name from what is attached to it: the key in `x.read`, the process in `W1(x)`, or both key and value in
 /// `Wx1`.
-fn split_name(name: &str, has_parentheses: bool) -> Option<(Kind, Vec<Argument<'_>>)> {
-    if let Some(kind) = Kind::named(name) {
+fn split_name(name: &str, has_parentheses: bool) -> Option<(OperationKind, Vec<Argument<'_>>)> {
+    if let Some(kind) = OperationKind::named(name) {
         return Some((kind, Vec::new()));
     }
     if !has_parentheses {
         return split_compact(name);
     }
     if let Some((key, method)) = name.rsplit_once('.') {
-        return Some((Kind::named(method)?, vec![key.into()]));
+        return Some((OperationKind::named(method)?, vec![key.into()]));
     }
 
     let without_process = name.trim_end_matches(|ch: char| ch == '_' || ch.is_numeric());
-    Some((Kind::named(without_process)?, Vec::new()))
+    Some((OperationKind::named(without_process)?, Vec::new()))
 }
 
 /// Splits a word such as `Wx1` into its kind, its key and, if it has one, its value.
-fn split_compact(word: &str) -> Option<(Kind, Vec<Argument<'_>>)> {
+fn split_compact(word: &str) -> Option<(OperationKind, Vec<Argument<'_>>)> {
     let (initial, rest) = word.split_at(word.chars().next()?.len_utf8());
-    let kind = Kind::named(initial)?;
+    let kind = OperationKind::named(initial)?;
     let first_letter = rest.chars().next().filter(|first| first.is_alphabetic())?;
 
     // The key is all letters before a number, as in `Wfoo1`. Without a number, the key and any value are one letter

@@ -90,7 +90,7 @@ pub(super) fn split_at_delimiter(line: &str, delimiter: char) -> Vec<Argument<'_
 fn unquote(cell: &str) -> Argument<'_> {
     let cell = cell.trim_matches(is_space);
     match cell.strip_prefix('"').and_then(|rest| rest.strip_suffix('"')) {
-        Some(inside) => Argument { at: inside, word: inside.replace("\"\"", "\"").into() },
+        Some(inside) => Argument { source: inside, text: inside.replace("\"\"", "\"").into() },
         None => cell.into(),
     }
 }

@@ -2,7 +2,7 @@
 
 /// The role of a column. Those from `Key` on are the arguments of an operation, in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Column {
+pub(crate) enum CellRole {
     /// The user has said that it means nothing.
     Ignored,
     Client,
@@ -11,65 +11,65 @@ pub(crate) enum Column {
     /// The time from the start to the end.
     Duration,
     /// Whether a row is a call or a return, in a log that has a row for each.
-    Event,
+    CallOrReturn,
     /// The time of such a row.
     Time,
     /// The ID that a call shares with its return.
-    Request,
+    RequestId,
     Operation,
     /// A word for the outcome, such as `ok` or `timeout`.
     Status,
     /// Whether the operation succeeded.
-    Flag,
+    SuccessFlag,
     /// An error message, or nothing.
     Error,
     /// Whether a read found its key.
-    Found,
+    KeyFound,
     /// Whether a compare-and-set found the expected value.
-    Swapped,
+    CasSucceeded,
     Key,
     Expected,
     /// The value that was written or read.
     Value,
     /// The value that was written.
-    New,
+    WrittenValue,
     /// The value that was read.
-    Read,
+    ReadValue,
     /// Whatever came back: the value that was read, or a word for the outcome.
     Result,
     /// An argument without a heading, which is known by its position.
-    Unnamed,
+    PositionalArgument,
 }
 
 /// The roles as `--column` and the output name them.
-const ROLES: [(Column, &str); 20] = [
-    (Column::Client, "client"),
-    (Column::Start, "start"),
-    (Column::End, "end"),
-    (Column::Duration, "duration"),
-    (Column::Event, "event"),
-    (Column::Time, "time"),
-    (Column::Request, "request"),
-    (Column::Operation, "operation"),
-    (Column::Key, "key"),
-    (Column::Expected, "expected"),
-    (Column::Value, "value"),
-    (Column::New, "new"),
-    (Column::Read, "read"),
-    (Column::Result, "result"),
-    (Column::Status, "status"),
-    (Column::Flag, "ok"),
-    (Column::Error, "error"),
-    (Column::Found, "found"),
-    (Column::Swapped, "swapped"),
-    (Column::Ignored, "ignore"),
+const ROLES: [(CellRole, &str); 20] = [
+    (CellRole::Client, "client"),
+    (CellRole::Start, "start"),
+    (CellRole::End, "end"),
+    (CellRole::Duration, "duration"),
+    (CellRole::CallOrReturn, "event"),
+    (CellRole::Time, "time"),
+    (CellRole::RequestId, "request"),
+    (CellRole::Operation, "operation"),
+    (CellRole::Key, "key"),
+    (CellRole::Expected, "expected"),
+    (CellRole::Value, "value"),
+    (CellRole::WrittenValue, "new"),
+    (CellRole::ReadValue, "read"),
+    (CellRole::Result, "result"),
+    (CellRole::Status, "status"),
+    (CellRole::SuccessFlag, "ok"),
+    (CellRole::Error, "error"),
+    (CellRole::KeyFound, "found"),
+    (CellRole::CasSucceeded, "swapped"),
+    (CellRole::Ignored, "ignore"),
 ];
 
-impl Column {
+impl CellRole {
     /// The length of an array that is indexed by role.
-    pub(super) const COUNT: usize = Column::Unnamed as usize + 1;
+    pub(super) const COUNT: usize = CellRole::PositionalArgument as usize + 1;
 
-    pub(super) fn named(name: &str) -> Option<Column> {
+    pub(super) fn named(name: &str) -> Option<CellRole> {
         ROLES.iter().find(|(_, known)| *known == name).map(|(column, _)| *column)
     }
 
@@ -83,19 +83,21 @@ impl Column {
 
     /// Whether the column says how any kind of operation ended.
     pub(super) fn is_status(self) -> bool {
-        matches!(self, Column::Status | Column::Flag | Column::Error)
+        matches!(self, CellRole::Status | CellRole::SuccessFlag | CellRole::Error)
     }
 
     /// Whether the column holds a key, a value or a result.
     pub(super) fn is_argument(self) -> bool {
-        self >= Column::Key
+        self >= CellRole::Key
     }
 
     /// Whether only one column can have this role. The user may still add columns to the key.
     pub(super) fn is_unique(self) -> bool {
-        (Column::Client..=Column::Operation).contains(&self) || matches!(self, Column::Key | Column::Expected)
+        (CellRole::Client..=CellRole::Operation).contains(&self)
+            || matches!(self, CellRole::Key | CellRole::Expected)
     }
 }
 
 /// The columns that every history needs.
-pub(super) const REQUIRED: [Column; 4] = [Column::Client, Column::Start, Column::End, Column::Operation];
+pub(super) const REQUIRED: [CellRole; 4] =
+    [CellRole::Client, CellRole::Start, CellRole::End, CellRole::Operation];

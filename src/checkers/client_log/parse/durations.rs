@@ -1,7 +1,9 @@
 //! The times of a row that has one time, its *stamp*, and a duration. The stamp is the start or the end.
 
 use super::input::{Parsed, Problem};
-use super::times::{ExactTime, NO_REPLY, Span, Stamp, Units, named_unit, read_number, read_time};
+use super::times::{
+    ExactTime, NO_REPLY, OperationTimes, Stamp, TimeUnits, named_unit, read_number, read_time,
+};
 use super::words::is_one_of;
 use crate::model::linearizability::operation::MAX_TIME;
 
@@ -55,50 +57,54 @@ pub(super) fn read_span<'a>(
     word: &'a str,
     stamp: Stamp,
     duration: &'a str,
-    units: Units,
-) -> Parsed<'a, Span> {
+    units: TimeUnits,
+) -> Parsed<'a, OperationTimes> {
     if stamp == Stamp::End && (word == "-1" || is_one_of(word, &NO_REPLY)) {
-        return Err(Problem { key: "linearizable.no-stamp", at: word });
+        return Err(Problem { message_key: "linearizable.no-stamp", source: word });
     }
-    let (time, clock) = read_time(word, "linearizable.start")?;
+    let (time, format) = read_time(word, "linearizable.start")?;
     if is_one_of(duration, &NO_REPLY) {
         let stamp = if stamp == Stamp::End { Stamp::EndAlone } else { stamp };
-        return Ok(Span { start: time, end: None, clock, stamp });
+        return Ok(OperationTimes { start: time, end: None, format, recorded_end_point: stamp });
     }
 
-    let length = read_duration(duration, units).map_err(|problem| Problem { at: duration, ..problem })?;
+    let length = read_duration(duration, units).map_err(|problem| Problem { source: duration, ..problem })?;
     let (start, end) = match stamp {
         Stamp::Start => (time, time.plus(length)),
         Stamp::End | Stamp::EndAlone => (time.minus(length), time),
     };
-    Ok(Span { start, end: Some(end), clock, stamp })
+    Ok(OperationTimes { start, end: Some(end), format, recorded_end_point: stamp })
 }
 
 /// Reads a duration in the unit of the stamp.
-fn read_duration(duration: &str, units: Units) -> Parsed<'_, ExactTime> {
+fn read_duration(duration: &str, units: TimeUnits) -> Parsed<'_, ExactTime> {
     let (Some(seconds), rest) = split_large_units(duration) else { return read_amount(duration, units) };
 
     let large_part = format!("{seconds}s");
-    let large =
-        read_amount(&large_part, units).map_err(|Problem { key, .. }| Problem { key, at: duration })?;
+    let large = read_amount(&large_part, units)
+        .map_err(|Problem { message_key, .. }| Problem { message_key, source: duration })?;
     if rest.is_empty() {
         return Ok(large);
     }
     if named_unit(rest).is_none() {
-        return Err(Problem { key: MALFORMED, at: duration });
+        return Err(Problem { message_key: MALFORMED, source: duration });
     }
 
     let sum = read_amount(rest, units)?.plus(large);
-    if sum.whole > MAX_TIME { Err(Problem { key: "linearizable.late", at: duration }) } else { Ok(sum) }
+    if sum.integer_part > MAX_TIME {
+        Err(Problem { message_key: "linearizable.late", source: duration })
+    } else {
+        Ok(sum)
+    }
 }
 
 /// Reads a number that may end in a unit.
-fn read_amount(amount: &str, units: Units) -> Parsed<'_, ExactTime> {
+fn read_amount(amount: &str, units: TimeUnits) -> Parsed<'_, ExactTime> {
     let number = amount.trim_end_matches(char::is_alphabetic).trim_end();
     let unit = if number == amount {
         units.duration
     } else {
-        Some(units.start.and(named_unit(amount)).ok_or(Problem { key: MALFORMED, at: amount })?)
+        Some(units.start.and(named_unit(amount)).ok_or(Problem { message_key: MALFORMED, source: amount })?)
     };
 
     let shift = units.start.zip(unit).map_or(0, |(start, unit)| i64::from(start) - i64::from(unit));

@@ -31,7 +31,7 @@ impl<'a> Forms<'a> {
 
             // `#_` discards the next form, which is not supported.
             if token == "#_" {
-                return Err(Problem { key: "linearizable.unexpected", at: token });
+                return Err(Problem { message_key: "linearizable.unexpected", source: token });
             }
             if !is_comment_or_tag(token) {
                 return Ok(Some(token));
@@ -50,23 +50,27 @@ impl<'a> Forms<'a> {
             if let Some(closer) = closer_of(token) {
                 expected_closers.push(closer);
             } else if is_closer(token) && expected_closers.pop() != token.bytes().next() {
-                return Err(Problem { key: "linearizable.unexpected", at: token });
+                return Err(Problem { message_key: "linearizable.unexpected", source: token });
             }
 
             if expected_closers.is_empty() {
                 let end = offset(text, self.rest);
                 return Ok(Some(&text[start..end]));
             }
-            token = self.token()?.ok_or(Problem { key: "linearizable.unclosed", at: &text[start..] })?;
+            token = self
+                .token()?
+                .ok_or(Problem { message_key: "linearizable.unclosed", source: &text[start..] })?;
         }
     }
 }
 
-/// The maps of a text, which may be the elements of a vector or list. Any other form is the error `key`.
-pub(super) fn maps<'a>(text: &'a str, key: &'static str) -> Parsed<'a, Vec<&'a str>> {
+/// The maps of a text, which may be the elements of a vector or list. Any other form is the error `message_key`.
+pub(super) fn maps<'a>(text: &'a str, message_key: &'static str) -> Parsed<'a, Vec<&'a str>> {
     let mut forms = Forms::new(text);
     let mut maps = Vec::new();
-    let mut add = |at: &'a str| at.starts_with('{').then(|| maps.push(at)).ok_or(Problem { key, at });
+    let mut add = |source: &'a str| {
+        source.starts_with('{').then(|| maps.push(source)).ok_or(Problem { message_key, source })
+    };
     while let Some(form) = forms.next()? {
         match elements(form) {
             Some(mut elements) => elements.try_for_each(&mut add)?,

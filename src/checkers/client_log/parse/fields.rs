@@ -4,7 +4,7 @@
 //! names of the whole file.
 
 use super::call::Argument;
-use super::columns::Column;
+use super::columns::CellRole;
 use super::error::ParseError;
 use super::history::ClientHistory;
 use super::input::{LineCounter, Parsed, Problem};
@@ -21,7 +21,7 @@ pub(super) const MAX_NAMES: usize = 1_000;
 /// A field's name, and the source text of its value.
 pub(super) struct Field<'a> {
     pub name: Cow<'a, str>,
-    pub form: &'a str,
+    pub raw_value: &'a str,
 }
 
 /// Reads the `records` of a text, given how their format `split`s one and turns a value into a cell.
@@ -29,7 +29,7 @@ pub(super) fn read<'a>(
     text: &'a str,
     records: &[&'a str],
     split: impl Fn(&'a str) -> Parsed<'a, Vec<Field<'a>>>,
-    to_cell: fn(&'a str, Option<Column>) -> Argument<'a>,
+    to_cell: fn(&'a str, Option<CellRole>) -> Argument<'a>,
     overrides: &Overrides,
 ) -> Result<ClientHistory, ParseError> {
     let mut names = Names::default();
@@ -48,9 +48,9 @@ pub(super) fn read<'a>(
     let mut lines = LineCounter::new(text);
     for &source in records {
         let mut cells = empty_cells(&layout, &source[source.len()..]);
-        for Field { name, form } in split(source).map_err(locate)? {
+        for Field { name, raw_value } in split(source).map_err(locate)? {
             let cell = &mut cells[names.positions[&name]];
-            cell.content = to_cell(form, cell.column);
+            cell.content = to_cell(raw_value, cell.role);
         }
         for alias in aliases.iter().rev() {
             cells.remove(*alias);
@@ -72,13 +72,13 @@ struct Names<'a> {
 impl<'a> Names<'a> {
     fn add(&mut self, fields: Vec<Field<'a>>) -> Parsed<'a, ()> {
         let mut combination = Vec::with_capacity(fields.len());
-        for Field { name, form } in fields {
+        for Field { name, raw_value } in fields {
             combination.push(*self.positions.entry(name).or_insert_with_key(|name| {
                 self.in_order.push(name.to_string());
                 self.in_order.len() - 1
             }));
             if self.in_order.len() > MAX_NAMES {
-                return Err(Problem { key: "linearizable.too-many-fields", at: form });
+                return Err(Problem { message_key: "linearizable.too-many-fields", source: raw_value });
             }
         }
         self.combinations.insert(combination);
@@ -107,17 +107,17 @@ impl<'a> Names<'a> {
 
 /// The end may be missing because no operation got a reply, but only if no other field could be the end.
 fn is_complete(layout: &Layout) -> bool {
-    let has_replies = layout.has(Column::Result) || layout.has(Column::Read);
+    let has_replies = layout.has(CellRole::Result) || layout.has(CellRole::ReadValue);
     let may_lack_end = layout.roles().count() == layout.columns.len() && !has_replies;
-    layout.missing().iter().all(|role| *role == Column::End && may_lack_end)
+    layout.missing().iter().all(|role| *role == CellRole::End && may_lack_end)
 }
 
 /// An empty cell for each name, in their order, and for what every record has left out.
 fn empty_cells<'a, 'l>(layout: &'l Layout, end: &'a str) -> Vec<Cell<'a, 'l>> {
     let empty_cell = |position| Cell::new(layout, position, end.into());
     let mut cells: Vec<_> = (0..layout.columns.len()).map(empty_cell).collect();
-    for column in [Column::End, Column::Result].into_iter().filter(|column| !layout.has(*column)) {
-        cells.push(Cell { column: Some(column), ..empty_cell(cells.len()) });
+    for column in [CellRole::End, CellRole::Result].into_iter().filter(|column| !layout.has(*column)) {
+        cells.push(Cell { role: Some(column), ..empty_cell(cells.len()) });
     }
     cells
 }

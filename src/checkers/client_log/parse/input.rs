@@ -4,9 +4,9 @@
 #[derive(Clone, Copy)]
 pub(super) struct Problem<'a> {
     /// The catalog key of the message.
-    pub key: &'static str,
+    pub message_key: &'static str,
     /// It is empty if the error is about something that is missing there.
-    pub at: &'a str,
+    pub source: &'a str,
 }
 
 pub(super) type Parsed<'a, T> = Result<T, Problem<'a>>;
@@ -55,7 +55,7 @@ pub(super) fn split_string(text: &str) -> Parsed<'_, (&str, &str)> {
         }
         is_escaped = byte == b'\\' && !is_escaped;
     }
-    Err(Problem { key: "linearizable.unclosed", at: text })
+    Err(Problem { message_key: "linearizable.unclosed", source: text })
 }
 
 /// Resolves the escapes in the text between two quotes.

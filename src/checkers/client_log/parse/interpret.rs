@@ -3,12 +3,12 @@
 //! The kind of an operation comes first, because it decides what the other cells mean. Then its
 //! [statuses](super::statuses) say how it ended, and its [arguments](super::arguments) are taken by name.
 
-use super::call::{self, Kind};
-use super::columns::Column;
+use super::call::{self, OperationKind};
+use super::columns::CellRole;
 use super::durations::{self, unit_of_duration};
-use super::entry::{Entries, Entry, Evidence};
+use super::entry::{HistoryBuilder, OperationNotes, ParsedOperation};
 use super::events::OpenCalls;
-use super::history::{ClientHistory, Doubt, WholeDurations};
+use super::history::{ClientHistory, Doubt, IntegerDurations};
 use super::ignored::IgnoredColumns;
 use super::input::{Parsed, Problem};
 use super::layout::Layout;
@@ -18,18 +18,18 @@ use super::questions;
 use super::record::{Cell, Record, Row};
 use super::separators::Separators;
 use super::stamps::Stamps;
-use super::times::{Span, Stamp, Units, named_unit, read_span, unit_of_start};
+use super::times::{OperationTimes, Stamp, TimeUnits, named_unit, read_span, unit_of_start};
 use super::words::text_of;
 use crate::util::text::join;
 
 pub(super) struct Interpreter<'a, 'l> {
     layout: &'l Layout,
     overrides: &'l Overrides,
-    pub entries: Entries,
+    pub builder: HistoryBuilder,
     open_calls: OpenCalls<'a, 'l>,
     ignored: IgnoredColumns<'a>,
     /// Those of the first row that has a duration.
-    units: Option<Units>,
+    units: Option<TimeUnits>,
     pub separators: Separators<'a>,
     stamps: Stamps<'a>,
     /// Whether some duration would be more than a day if it were in seconds.
@@ -41,7 +41,7 @@ impl<'a, 'l> Interpreter<'a, 'l> {
         Interpreter {
             layout,
             overrides,
-            entries: Entries::default(),
+            builder: HistoryBuilder::default(),
             open_calls: OpenCalls::new(layout),
             ignored: IgnoredColumns::of(layout),
             units: None,
@@ -64,19 +64,23 @@ impl<'a, 'l> Interpreter<'a, 'l> {
         let entry = entry(&record, self.units.unwrap_or_default())?;
         self.ignored.add(&record, entry.is_outcome_known());
         self.note_separators(&record, source);
-        if let Some(duration) = record.first(Column::Duration).map(|cell| cell.content.at) {
-            self.entries.precision.add(entry.span.stamped_time(), duration, self.units.unwrap_or_default());
+        if let Some(duration) = record.first(CellRole::Duration).map(|cell| cell.content.source) {
+            self.builder.time_precision.add(
+                entry.times.stamped_time(),
+                duration,
+                self.units.unwrap_or_default(),
+            );
             self.has_long_duration |= durations::exceeds_a_day_in_seconds(duration);
         }
-        if self.layout.is_start_assumed {
-            self.stamps.add(record.require(Column::Client)?.at, entry.span);
+        if self.layout.is_start_column_guessed {
+            self.stamps.add(record.require(CellRole::Client)?.source, entry.times);
         }
-        self.entries.add(entry, source, line)
+        self.builder.add(entry, source, line)
     }
 
     /// Notes how the times of a row are written, if it has a duration.
     fn note_separators(&mut self, record: &Record<'a, '_>, source: &str) {
-        let Some(duration) = record.first(Column::Duration) else { return };
+        let Some(duration) = record.first(CellRole::Duration) else { return };
         let Some(stamp) = stamp_cell(record) else { return };
 
         let is_json = source.starts_with('{');
@@ -85,51 +89,53 @@ impl<'a, 'l> Interpreter<'a, 'l> {
         }
 
         let units = self.units.unwrap_or_default();
-        let units = Units { duration: unit_of_duration(duration.content.at).or(units.duration), ..units };
-        self.separators.add(stamp.content.at, duration.content.at, units);
+        let units =
+            TimeUnits { duration: unit_of_duration(duration.content.source).or(units.duration), ..units };
+        self.separators.add(stamp.content.source, duration.content.source, units);
     }
 
     /// Returns the history. `text` is where the rows were read.
     pub(super) fn finish(mut self, text: &'a str) -> Parsed<'a, ClientHistory> {
-        let used_ids = self.open_calls.used_ids;
+        let used_ids = self.open_calls.pairing_id_column;
         for call in std::mem::take(&mut self.open_calls).unanswered() {
             self.add_operation(call)?;
         }
 
         self.separators.check()?;
-        let without_start = self.entries.without_start.clone();
-        let may_have_smaller_unit = self.entries.precision.may_have_smaller_unit();
-        let misread_column = self.entries.values_among_statuses().into_iter().find_map(|status| {
-            let heading = status.column.clone().filter(|heading| self.overrides.column(heading).is_none())?;
-            Some(Doubt::ValuesAsStatuses { heading, value: status.word.clone() })
+        let without_start = self.builder.operations_without_start.clone();
+        let may_have_smaller_unit = self.builder.time_precision.may_have_smaller_unit();
+        let misread_column = self.builder.values_among_statuses().into_iter().find_map(|status| {
+            let heading =
+                status.column.clone().filter(|heading| self.overrides.role_of(heading).is_none())?;
+            Some(Doubt::StatusColumnHoldsValues { heading, value: status.word.clone() })
         });
-        let mut history = self.entries.finish(text, self.layout)?;
+        let mut history = self.builder.finish(text, self.layout)?;
         history.notes.doubt = misread_column.or(history.notes.doubt);
         if let Some(position) = used_ids {
-            history.notes.columns[position].1 = Some(Column::Request);
+            history.notes.columns[position].1 = Some(CellRole::RequestId);
         }
         self.ignored.report(&mut history.notes);
         questions::about_end(self.layout, &mut history);
 
-        if let Some(heading) = self.layout.heading_of(Column::Start)
-            && self.layout.is_start_assumed
+        if let Some(heading) = self.layout.heading_of(CellRole::Start)
+            && self.layout.is_start_column_guessed
         {
-            history.notes.assumed_start = Some(heading.into());
+            history.notes.assumed_start_column = Some(heading.into());
             if self.stamps.may_be_ends() {
-                history.notes.alternatives.push(Override::Column(heading.into(), Column::End));
+                history.notes.alternative_readings.push(Override::Column(heading.into(), CellRole::End));
             }
         }
 
-        if let (Some(units), Some(heading)) = (self.units, self.layout.heading_of(Column::Duration))
-            && self.overrides.column(heading).is_none()
+        if let (Some(units), Some(heading)) = (self.units, self.layout.heading_of(CellRole::Duration))
+            && self.overrides.role_of(heading).is_none()
         {
             if self.has_long_duration && units.duration.is_none() && history.notes.has_dates {
-                history.notes.doubt.get_or_insert(Doubt::LongDuration(heading.into()));
+                history.notes.doubt.get_or_insert(Doubt::ImplausiblyLongDuration(heading.into()));
             }
             if may_have_smaller_unit && units.duration.is_none() {
-                let counts_from_end = self.layout.counts_from_end();
-                history.notes.whole_durations =
-                    Some(WholeDurations { heading: heading.into(), counts_from_end });
+                let are_stamps_end_times = self.layout.counts_from_end();
+                history.notes.integer_durations =
+                    Some(IntegerDurations { heading: heading.into(), are_stamps_end_times });
             }
             questions::about_duration(heading, units, &without_start, &mut history);
         }
@@ -138,17 +144,17 @@ impl<'a, 'l> Interpreter<'a, 'l> {
 }
 
 /// Reads one operation.
-pub(super) fn entry<'a>(record: &Record<'a, '_>, units: Units) -> Parsed<'a, Entry> {
+pub(super) fn entry<'a>(record: &Record<'a, '_>, units: TimeUnits) -> Parsed<'a, ParsedOperation> {
     // An incomplete row is reported before a malformed time.
-    record.require(Column::Client)?;
-    record.require(Column::Operation)?;
+    record.require(CellRole::Client)?;
+    record.require(CellRole::Operation)?;
     let span = span(record, units)?;
     let entry = entry_with_span(record, span)?;
 
     // Without its duration, a confirmed write has still taken effect by its end.
-    let kind = Kind::of(&entry.operation.action);
-    if span.lacks_start() && kind != Kind::Read && is_confirmed(record, kind) {
-        let answered = Span { end: Some(span.start), ..span };
+    let kind = OperationKind::of(&entry.operation.action);
+    if span.lacks_start() && kind != OperationKind::Read && is_confirmed(record, kind) {
+        let answered = OperationTimes { end: Some(span.start), ..span };
         // A row that lacks the rest of an answer stays unanswered.
         return Ok(entry_with_span(record, answered).unwrap_or(entry));
     }
@@ -156,48 +162,49 @@ pub(super) fn entry<'a>(record: &Record<'a, '_>, units: Units) -> Parsed<'a, Ent
 }
 
 /// Whether a row without a duration shows that its operation got a reply.
-fn is_confirmed(record: &Record<'_, '_>, kind: Kind) -> bool {
-    let duration = record.first(Column::Duration);
-    let lacks_reply = duration.is_some_and(|cell| durations::means_no_reply(cell.content.at));
+fn is_confirmed(record: &Record<'_, '_>, kind: OperationKind) -> bool {
+    let duration = record.first(CellRole::Duration);
+    let lacks_reply = duration.is_some_and(|cell| durations::means_no_reply(cell.content.source));
     !lacks_reply && record.has_word_of_success(kind)
 }
 
-fn entry_with_span<'a>(record: &Record<'a, '_>, span: Span) -> Parsed<'a, Entry> {
-    let client = record.require(Column::Client)?;
-    let operation = record.require(Column::Operation)?.at.trim_start_matches(':');
-    if client.word.is_empty() {
-        return Err(Problem { key: "linearizable.incomplete", at: client.at });
+fn entry_with_span<'a>(record: &Record<'a, '_>, span: OperationTimes) -> Parsed<'a, ParsedOperation> {
+    let client = record.require(CellRole::Client)?;
+    let operation = record.require(CellRole::Operation)?.source.trim_start_matches(':');
+    if client.text.is_empty() {
+        return Err(Problem { message_key: "linearizable.incomplete", source: client.source });
     }
 
-    let bare_name = Kind::named(operation);
+    let bare_name = OperationKind::named(operation);
     let kind = bare_name.map_or_else(|| call::kind_of(operation), Ok)?;
-    let mut evidence = Evidence { statuses: record.statuses(kind)?, ..Evidence::default() };
+    let mut evidence = OperationNotes { statuses: record.statuses(kind)?, ..OperationNotes::default() };
     let mut call = if record.is_positional || bare_name.is_none() {
         record.call_by_position(kind, operation, &span, &mut evidence)?
     } else {
         record.call_by_name(kind, &span, &mut evidence)?
     };
     if span.end.is_some() && evidence.outcome().is_none_or(Outcome::is_answer) {
-        evidence.unused = record.unused_cells(&call, &evidence);
+        evidence.unused_cells = record.unused_cells(&call, &evidence);
     }
 
-    if let parts @ [_, _, ..] = record.all(Column::Key) {
+    if let parts @ [_, _, ..] = record.all(CellRole::Key) {
         // The escapes keep `a/b` and `c` apart from `a` and `b/c`.
         call.key = join(parts.iter().map(|part| part.text().replace('%', "%25").replace('/', "%2F")), "/");
     }
-    Ok(Entry::new(&text_of(&client.word), span, call, evidence))
+    Ok(ParsedOperation::new(&text_of(&client.text), span, call, evidence))
 }
 
-fn span<'a>(record: &Record<'a, '_>, units: Units) -> Parsed<'a, Span> {
+fn span<'a>(record: &Record<'a, '_>, units: TimeUnits) -> Parsed<'a, OperationTimes> {
     if record.layout.counts_from_end() {
-        let duration = record.first(Column::Duration).map_or(record.end, |cell| cell.content.at);
-        return durations::read_span(record.require(Column::End)?.at, Stamp::End, duration, units);
+        let duration =
+            record.first(CellRole::Duration).map_or(record.end_of_source, |cell| cell.content.source);
+        return durations::read_span(record.require(CellRole::End)?.source, Stamp::End, duration, units);
     }
 
-    let start = record.require(Column::Start)?.at;
-    match record.first(Column::Duration) {
-        Some(duration) => durations::read_span(start, Stamp::Start, duration.content.at, units),
-        None => match record.require(Column::End)?.at {
+    let start = record.require(CellRole::Start)?.source;
+    match record.first(CellRole::Duration) {
+        Some(duration) => durations::read_span(start, Stamp::Start, duration.content.source, units),
+        None => match record.require(CellRole::End)?.source {
             // No start is negative, so this can only stand for no reply.
             "-1" => read_span(start, ""),
             end => read_span(start, end),
@@ -207,12 +214,12 @@ fn span<'a>(record: &Record<'a, '_>, units: Units) -> Parsed<'a, Span> {
 
 /// The time that a row has beside its duration.
 fn stamp_cell<'r, 'a, 'l>(record: &'r Record<'a, 'l>) -> Option<&'r Cell<'a, 'l>> {
-    record.first(if record.layout.counts_from_end() { Column::End } else { Column::Start })
+    record.first(if record.layout.counts_from_end() { CellRole::End } else { CellRole::Start })
 }
 
-fn units(record: &Record<'_, '_>) -> Option<Units> {
-    let duration = record.filled(Column::Duration).next()?;
+fn units(record: &Record<'_, '_>) -> Option<TimeUnits> {
+    let duration = record.filled(CellRole::Duration).next()?;
     let stamp = stamp_cell(record)?;
-    let duration = named_unit(duration.heading).or_else(|| unit_of_duration(duration.content.at));
-    Some(Units { start: unit_of_start(stamp.content.at, stamp.heading, duration), duration })
+    let duration = named_unit(duration.heading).or_else(|| unit_of_duration(duration.content.source));
+    Some(TimeUnits { start: unit_of_start(stamp.content.source, stamp.heading, duration), duration })
 }

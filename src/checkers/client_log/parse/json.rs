@@ -2,7 +2,7 @@
 
 use super::assumption::Assumption;
 use super::call::Argument;
-use super::columns::Column;
+use super::columns::CellRole;
 use super::edn::{self, Forms};
 use super::error::ParseError;
 use super::fields::{self, Field};
@@ -27,13 +27,13 @@ const JEPSEN_FIELDS: [&str; 6] = ["process", "client", "type", "f", "key", "valu
 impl Field<'_> {
     /// One of its members, under a name such as `input.key`.
     fn nest<'a>(&self, member: &Field<'a>) -> Field<'a> {
-        Field { name: format!("{}.{}", self.name, member.name).into(), form: member.form }
+        Field { name: format!("{}.{}", self.name, member.name).into(), raw_value: member.raw_value }
     }
 
     fn may_be_envelope(&self, overrides: &Overrides) -> bool {
         !self.name.contains('.')
             && Envelope::named(&self.name).is_some()
-            && overrides.column(&self.name).is_none()
+            && overrides.role_of(&self.name).is_none()
     }
 }
 
@@ -44,14 +44,14 @@ pub(super) fn read(text: &str, overrides: &Overrides) -> Result<ClientHistory, P
     };
 
     let mut history = read_list(text, list, overrides)?;
-    for Field { name, form } in others {
-        let is_harmless = form == "nil" || LABELS.contains(&&*name) || has_harmless_name(&name);
+    for Field { name, raw_value } in others {
+        let is_harmless = raw_value == "nil" || LABELS.contains(&&*name) || has_harmless_name(&name);
         if name == "initial"
-            && let Some(values) = initial_values(form, list, &history)
+            && let Some(values) = initial_values(raw_value, list, &history)
         {
-            history.initial.override_with(values);
+            history.initial_values.override_with(values);
         } else if !is_harmless {
-            history.notes.assumptions.push(Assumption::Field(name.into()));
+            history.notes.assumptions.push(Assumption::IgnoredField(name.into()));
         }
     }
     Ok(history)
@@ -75,7 +75,7 @@ fn initial_values(form: &str, list: &str, history: &ClientHistory) -> Option<Vec
         return None;
     }
     let for_key =
-        |field: Field<'_>| InitialValue { value: value_text(field.form), key: Some(field.name.into()) };
+        |field: Field<'_>| InitialValue { value: value_text(field.raw_value), key: Some(field.name.into()) };
     Some(fields.into_iter().map(for_key).collect())
 }
 
@@ -102,17 +102,18 @@ struct Wrapper<'a> {
 impl<'a> Wrapper<'a> {
     fn of(text: &'a str, overrides: &Overrides) -> Option<Wrapper<'a>> {
         let mut fields = read_fields(text.trim()).ok()?;
-        let only_array_with = |role: Column| {
+        let only_array_with = |role: CellRole| {
             let has_role = |form: &str| {
                 form.starts_with('[') && first_layout(form, overrides).is_some_and(|layout| layout.has(role))
             };
-            let positions: Vec<usize> = (0..fields.len()).filter(|at| has_role(fields[*at].form)).collect();
+            let positions: Vec<usize> =
+                (0..fields.len()).filter(|at| has_role(fields[*at].raw_value)).collect();
             if let [position] = positions[..] { Some(position) } else { None }
         };
 
         // Without clients, the array is still the place where they are missing.
-        let position = only_array_with(Column::Client).or_else(|| only_array_with(Column::Start))?;
-        Some(Wrapper { list: fields.remove(position).form, others: fields })
+        let position = only_array_with(CellRole::Client).or_else(|| only_array_with(CellRole::Start))?;
+        Some(Wrapper { list: fields.remove(position).raw_value, others: fields })
     }
 }
 
@@ -127,14 +128,14 @@ fn is_from_jepsen(layout: &Layout) -> bool {
     let has_field = |name: &str| layout.columns.iter().any(|(heading, _)| heading == name);
 
     // With `client` in place of `process`, any other field could be a time, which would take precedence over the order.
-    let is_harmless = |(heading, role): &(String, Option<Column>)| {
-        JEPSEN_FIELDS.contains(&heading.as_str()) || heading == "index" || *role == Some(Column::Ignored)
+    let is_harmless = |(heading, role): &(String, Option<CellRole>)| {
+        JEPSEN_FIELDS.contains(&heading.as_str()) || heading == "index" || *role == Some(CellRole::Ignored)
     };
     let has_only_events = has_field("client") && layout.columns.iter().all(is_harmless);
     (has_field("process") || has_only_events)
         && has_field("type")
         && has_field("f")
-        && !layout.has(Column::Start)
+        && !layout.has(CellRole::Start)
         && !layout.counts_from_end()
 }
 
@@ -146,29 +147,34 @@ fn note_ignored_fields(list: &str, overrides: &Overrides, history: &mut ClientHi
 
     let objects = edn::maps(list, "linearizable.not-an-object").unwrap_or_default();
     for Field { name, .. } in objects.into_iter().flat_map(read_fields).flatten() {
-        let is_ignored = overrides.column(&name) == Some(Column::Ignored) && !JEPSEN_FIELDS.contains(&&*name);
+        let is_ignored =
+            overrides.role_of(&name) == Some(CellRole::Ignored) && !JEPSEN_FIELDS.contains(&&*name);
         if is_ignored && history.notes.ignored_columns.insert(name.to_string()) {
-            history.notes.assumptions.retain(|assumption| *assumption != Assumption::Field(name.to_string()));
-            history.notes.columns.push((name.into(), Some(Column::Ignored)));
+            history
+                .notes
+                .assumptions
+                .retain(|assumption| *assumption != Assumption::IgnoredField(name.to_string()));
+            history.notes.columns.push((name.into(), Some(CellRole::Ignored)));
         }
     }
 }
 
 fn read_fields(object: &str) -> Parsed<'_, Vec<Field<'_>>> {
-    let contents =
-        edn::map_contents(object).ok_or(Problem { key: "linearizable.not-an-object", at: object })?;
+    let contents = edn::map_contents(object)
+        .ok_or(Problem { message_key: "linearizable.not-an-object", source: object })?;
     let mut forms = Forms::new(contents);
 
     let mut fields = Vec::new();
     while let Some(name) = forms.next()? {
-        let form = forms.next()?.ok_or(Problem { key: "linearizable.no-value", at: name })?;
+        let raw_value =
+            forms.next()?.ok_or(Problem { message_key: "linearizable.no-value", source: name })?;
         // Python escapes every character that is not ASCII.
         let name = if name.contains('\\') {
             edn::value(name).unwrap_or_default().into()
         } else {
             edn::name(name).into()
         };
-        fields.push(Field { name, form });
+        fields.push(Field { name, raw_value });
     }
     Ok(fields)
 }
@@ -176,7 +182,10 @@ fn read_fields(object: &str) -> Parsed<'_, Vec<Field<'_>>> {
 /// The fields of an object, or the elements of an array under their indexes.
 fn read_members(form: &str) -> Parsed<'_, Vec<Field<'_>>> {
     let Some(elements) = edn::elements(form) else { return read_fields(form) };
-    Ok(elements.enumerate().map(|(index, form)| Field { name: index.to_string().into(), form }).collect())
+    Ok(elements
+        .enumerate()
+        .map(|(index, form)| Field { name: index.to_string().into(), raw_value: form })
+        .collect())
 }
 
 /// A value as the text that is compared, or `None` for `null`.
@@ -192,7 +201,7 @@ fn sorted_json(form: &str, depth: usize) -> String {
         _ if form == "nil" => return "null".into(),
         _ => return form.into(),
     };
-    let json = |member: &Field<'_>| sorted_json(member.form, depth + 1);
+    let json = |member: &Field<'_>| sorted_json(member.raw_value, depth + 1);
     if form.starts_with('[') {
         return format!("[{}]", join(members.iter().map(json), ","));
     }
@@ -221,21 +230,24 @@ impl StoredObjects {
     }
 
     fn add(&mut self, field: &Field<'_>, overrides: &Overrides) {
-        let Ok(members) = read_fields(field.form) else { return };
+        let Ok(members) = read_fields(field.raw_value) else { return };
         let has_role = |member| layout::role(&field.nest(member).name, overrides).is_some();
 
         if field.may_be_envelope(overrides) && (members.is_empty() || members.iter().any(has_role)) {
             for member in &members {
                 self.add(&field.nest(member), overrides);
             }
-        } else if matches!(layout::role(&field.name, overrides), Some(Column::Value | Column::New)) {
-            self.values.extend(value_text(field.form));
+        } else if matches!(
+            layout::role(&field.name, overrides),
+            Some(CellRole::Value | CellRole::WrittenValue)
+        ) {
+            self.values.extend(value_text(field.raw_value));
             self.member_names.extend(members.iter().map(|member| member.name.to_string()));
         }
     }
 
     fn contains(&self, field: &Field<'_>) -> bool {
-        value_text(field.form).is_some_and(|value| self.values.contains(&value))
+        value_text(field.raw_value).is_some_and(|value| self.values.contains(&value))
     }
 
     /// An object that was never stored is a wrong value, unless it wraps a value or has a field that only envelopes have.
@@ -248,7 +260,7 @@ impl StoredObjects {
             let has_role = layout::role(&field.nest(member).name, overrides).is_some();
             self.contains(member) || (has_role && !self.member_names.contains(&*member.name))
         };
-        let members = read_fields(field.form).unwrap_or_default();
+        let members = read_fields(field.raw_value).unwrap_or_default();
         self.contains(field) || !(members.is_empty() || members.iter().any(shows_envelope))
     }
 }
@@ -267,39 +279,40 @@ fn flat_fields<'a>(
 
     let mut fields = Vec::new();
     while let Some(field) = pending.pop() {
-        if !field.form.starts_with(['{', '[']) || !is_opened(&field, stored, overrides) {
+        if !field.raw_value.starts_with(['{', '[']) || !is_opened(&field, stored, overrides) {
             fields.push(field);
             continue;
         }
-        pending.extend(read_members(field.form)?.iter().rev().map(|member| field.nest(member)));
+        pending.extend(read_members(field.raw_value)?.iter().rev().map(|member| field.nest(member)));
     }
     Ok(fields)
 }
 
 fn is_opened(field: &Field<'_>, stored: &StoredObjects, overrides: &Overrides) -> bool {
-    let is_envelope =
-        field.form.starts_with('{') && field.may_be_envelope(overrides) && !stored.is_value(field, overrides);
+    let is_envelope = field.raw_value.starts_with('{')
+        && field.may_be_envelope(overrides)
+        && !stored.is_value(field, overrides);
     let mut paths = overrides.headings().filter_map(|heading| heading.strip_prefix(&*field.name));
     is_envelope || paths.any(|rest| rest.starts_with('.'))
 }
 
 /// A JSON value as it would be typed into a cell. `null` is an empty cell, except that it can be written.
-fn to_cell(form: &str, column: Option<Column>) -> Argument<'_> {
-    let can_be_written = matches!(column, Some(Column::Value | Column::New));
+fn to_cell(form: &str, column: Option<CellRole>) -> Argument<'_> {
+    let can_be_written = matches!(column, Some(CellRole::Value | CellRole::WrittenValue));
     let Some(text) = value_text(form) else {
-        return Argument { at: &form[..0], word: if can_be_written { "nil" } else { "" }.into() };
+        return Argument { source: &form[..0], text: if can_be_written { "nil" } else { "" }.into() };
     };
-    let at = edn::string_contents(form).unwrap_or(form);
-    if !column.is_some_and(Column::is_argument) {
-        return Argument { at: at.trim(), word: text.trim().to_string().into() };
+    let source = edn::string_contents(form).unwrap_or(form);
+    if !column.is_some_and(CellRole::is_argument) {
+        return Argument { source: source.trim(), text: text.trim().to_string().into() };
     }
 
     // Keys and values in JSON are exact, so they need quotes wherever a typed cell could mean something else.
     let is_plain = !is_nil(&text) && text.chars().all(|ch| ch.is_ascii_alphanumeric());
     let needs_quotes = if text.is_empty() { can_be_written } else { !is_plain };
     if !needs_quotes {
-        return Argument { at, word: text.into() };
+        return Argument { source, text: text.into() };
     }
     let escaped = text.replace('\\', "\\\\").replace('"', "\\\"");
-    Argument { at, word: format!("\"{escaped}\"").into() }
+    Argument { source, text: format!("\"{escaped}\"").into() }
 }

@@ -4,8 +4,8 @@
 //! still have been applied, so it counts as unanswered. A word that says more than that must match as a whole: `key not
 //! found` is an answer, but `leader not found` is an error.
 
-use super::call::{Kind, SUCCESS};
-use super::columns::Column;
+use super::call::{OperationKind, SUCCESS};
+use super::columns::CellRole;
 use super::words::is_one_of;
 
 const FAILURE: [&str; 4] = ["fail", "failed", "failure", "失败"];
@@ -28,16 +28,16 @@ const PHRASES: [(Outcome, &str); 3] = [
         Outcome::NotFound,
         "notfound keynotfound nokey nosuchkey errnokey errnotfound errkeynotfound keydoesnotexist 不存在 键不存在 未找到",
     ),
-    (Outcome::Refused, "preconditionfailed comparefailed casmismatch 比较失败"),
+    (Outcome::CasMismatch, "preconditionfailed comparefailed casmismatch 比较失败"),
 ];
 
 /// The outcomes as `--status` and the JSON output name them.
 const MEANINGS: [(Outcome, &str); 5] = [
     (Outcome::Succeeded, "ok"),
     (Outcome::Failed, "fail"),
-    (Outcome::Error, "unknown"),
+    (Outcome::AmbiguousError, "unknown"),
     (Outcome::NotFound, "not-found"),
-    (Outcome::Refused, "refused"),
+    (Outcome::CasMismatch, "refused"),
 ];
 
 /// Ordered by precedence: if the cells of a row disagree, the greatest one counts.
@@ -47,13 +47,13 @@ pub(crate) enum Outcome {
     /// A word that may mean anything. It is treated like an error.
     Unrecognized,
     /// An error that does not say whether the operation took effect.
-    Error,
+    AmbiguousError,
     /// The operation had no effect.
     Failed,
     /// A read or a delete found that the key has no value.
     NotFound,
     /// A compare-and-set found another value than it expected.
-    Refused,
+    CasMismatch,
     /// A harness that gives up waiting cannot know that the operation failed, even if it says so.
     TimedOut,
 }
@@ -63,17 +63,17 @@ impl Outcome {
         MEANINGS.iter().find(|(_, known)| *known == name).map(|(outcome, _)| *outcome)
     }
 
-    pub(crate) fn meaning(self) -> &'static str {
+    pub(crate) fn option_word(self) -> &'static str {
         MEANINGS.iter().find(|(outcome, _)| *outcome == self).map_or("unknown", |(_, name)| name)
     }
 
-    pub(crate) fn meanings() -> impl Iterator<Item = &'static str> {
+    pub(crate) fn option_words() -> impl Iterator<Item = &'static str> {
         MEANINGS.iter().map(|(_, name)| *name)
     }
 
     /// Whether the store has answered, so that the operation took effect before its end.
     pub(super) fn is_answer(self) -> bool {
-        matches!(self, Outcome::Succeeded | Outcome::NotFound | Outcome::Refused)
+        matches!(self, Outcome::Succeeded | Outcome::NotFound | Outcome::CasMismatch)
     }
 
     /// Whether the operation may or may not have taken effect.
@@ -82,19 +82,22 @@ impl Outcome {
     }
 
     /// What the outcome means for this kind of operation. An answer that does not fit the request is just an error.
-    pub(super) fn for_kind(self, kind: Kind) -> Outcome {
+    pub(super) fn for_kind(self, kind: OperationKind) -> Outcome {
         match (self, kind) {
-            (Outcome::NotFound, Kind::Read | Kind::Delete) | (Outcome::Refused, Kind::Cas) => self,
-            (Outcome::NotFound, Kind::Cas)
-            | (Outcome::Refused, Kind::Write | Kind::Append | Kind::Delete) => Outcome::Failed,
-            (Outcome::NotFound | Outcome::Refused, _) => Outcome::Error,
+            (Outcome::NotFound, OperationKind::Read | OperationKind::Delete)
+            | (Outcome::CasMismatch, OperationKind::Cas) => self,
+            (Outcome::NotFound, OperationKind::Cas)
+            | (Outcome::CasMismatch, OperationKind::Write | OperationKind::Append | OperationKind::Delete) => {
+                Outcome::Failed
+            }
+            (Outcome::NotFound | Outcome::CasMismatch, _) => Outcome::AmbiguousError,
             _ => self,
         }
     }
 
     /// The outcome of a text that stands where a value could, if it clearly is none: `timeout`, `not found` or
     /// `error: connection reset`.
-    pub(crate) fn named(text: &str) -> Option<Outcome> {
+    pub(crate) fn from_result_text(text: &str) -> Option<Outcome> {
         let text = text.trim().to_lowercase();
         let first_word = text.split([' ', ':', '：', '(', ',']).next().unwrap_or_default();
 
@@ -108,12 +111,12 @@ impl Outcome {
 
     /// Reads a cell. The same word may mean opposite things: `1` is a success under `ok`, and `0` is one under `error`.
     /// Under `status`, either may be, so there is no outcome.
-    pub(super) fn of_cell(cell: &str, column: Column) -> Option<Outcome> {
+    pub(super) fn of_cell(cell: &str, column: CellRole) -> Option<Outcome> {
         let (if_yes, if_no) = match column {
-            Column::Flag => (Outcome::Succeeded, Outcome::Error),
-            Column::Error => (Outcome::Error, Outcome::Succeeded),
-            Column::Found => (Outcome::Succeeded, Outcome::NotFound),
-            Column::Swapped => (Outcome::Succeeded, Outcome::Refused),
+            CellRole::SuccessFlag => (Outcome::Succeeded, Outcome::AmbiguousError),
+            CellRole::Error => (Outcome::AmbiguousError, Outcome::Succeeded),
+            CellRole::KeyFound => (Outcome::Succeeded, Outcome::NotFound),
+            CellRole::CasSucceeded => (Outcome::Succeeded, Outcome::CasMismatch),
             _ if is_one_of(cell, &["0", "1"]) => return None,
             _ => return Some(Outcome::of_text(cell)),
         };
@@ -144,7 +147,7 @@ impl Outcome {
         } else if let Some(outcome) = of_http_status(&text).or_else(|| of_phrase(&text)) {
             outcome
         } else if is_error() {
-            Outcome::Error
+            Outcome::AmbiguousError
         } else {
             Outcome::Unrecognized
         }
@@ -188,8 +191,8 @@ fn of_http_status(lowercase: &str) -> Option<Outcome> {
     let outcome = match code.trim_end_matches(".0").parse::<u16>().ok()? {
         200..300 => Outcome::Succeeded,
         404 => Outcome::NotFound,
-        412 => Outcome::Refused,
-        300..600 => return Some(Outcome::Error),
+        412 => Outcome::CasMismatch,
+        300..600 => return Some(Outcome::AmbiguousError),
         _ => return None,
     };
     (reason.is_empty() || of_phrase(reason) == Some(outcome)).then_some(outcome)

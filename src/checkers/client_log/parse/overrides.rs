@@ -1,21 +1,21 @@
 //! What the user says about a file's columns and statuses. It takes precedence over all built-in names.
 
-use super::call::Kind;
-use super::columns::Column;
+use super::call::OperationKind;
+use super::columns::CellRole;
 use super::outcome::{Outcome, says_failed};
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Override {
     /// `--column NAME=ROLE`
-    Column(String, Column),
+    Column(String, CellRole),
     /// `--status WORD=MEANING`, or for one kind of operation `--status cas:WORD=MEANING`
-    Status(Option<Kind>, String, Outcome),
+    Status(Option<OperationKind>, String, Outcome),
 }
 
 impl Override {
     pub(crate) fn parse_column(text: &str) -> Option<Override> {
         let (heading, role) = text.rsplit_once('=')?;
-        Some(Override::Column(heading.trim().into(), Column::named(role.trim())?))
+        Some(Override::Column(heading.trim().into(), CellRole::named(role.trim())?))
     }
 
     pub(crate) fn parse_status(text: &str) -> Option<Override> {
@@ -23,7 +23,7 @@ impl Override {
 
         // A colon may also belong to the word, as in `error: reset`.
         let (kind, word) = match subject.split_once(':') {
-            Some((name, word)) if Kind::named(name).is_some() => (Kind::named(name), word),
+            Some((name, word)) if OperationKind::named(name).is_some() => (OperationKind::named(name), word),
             _ => (None, subject),
         };
         Some(Override::Status(kind, word.trim().into(), Outcome::of_meaning(meaning.trim())?))
@@ -32,15 +32,17 @@ impl Override {
     /// The option that rules out this one as a rival.
     pub(crate) fn opposite(&self) -> Override {
         match self.clone() {
-            Override::Column(heading, Column::Duration) => Override::Column(heading, Column::End),
-            Override::Column(heading, Column::End) => Override::Column(heading, Column::Start),
-            Override::Column(heading, Column::Ignored) => Override::Column(heading, Column::Read),
-            Override::Column(heading, _) => Override::Column(heading, Column::Ignored),
-            Override::Status(kind, word, Outcome::Error) if says_failed(&word) => {
+            Override::Column(heading, CellRole::Duration) => Override::Column(heading, CellRole::End),
+            Override::Column(heading, CellRole::End) => Override::Column(heading, CellRole::Start),
+            Override::Column(heading, CellRole::Ignored) => Override::Column(heading, CellRole::ReadValue),
+            Override::Column(heading, _) => Override::Column(heading, CellRole::Ignored),
+            Override::Status(kind, word, Outcome::AmbiguousError) if says_failed(&word) => {
                 Override::Status(kind, word, Outcome::Failed)
             }
-            Override::Status(kind, word, Outcome::Error) => Override::Status(kind, word, Outcome::Succeeded),
-            Override::Status(kind, word, _) => Override::Status(kind, word, Outcome::Error),
+            Override::Status(kind, word, Outcome::AmbiguousError) => {
+                Override::Status(kind, word, Outcome::Succeeded)
+            }
+            Override::Status(kind, word, _) => Override::Status(kind, word, Outcome::AmbiguousError),
         }
     }
 }
@@ -63,15 +65,15 @@ impl Overrides {
     }
 
     /// A role that only one column can have, but that several were given.
-    pub(crate) fn contested_role(&self) -> Option<Column> {
+    pub(crate) fn duplicated_role(&self) -> Option<CellRole> {
         self.headings().find_map(|heading| {
-            let role = self.column(heading).filter(|role| role.is_unique() && *role != Column::Key)?;
+            let role = self.role_of(heading).filter(|role| role.is_unique() && *role != CellRole::Key)?;
             let mut others = self.headings().filter(|other| !other.eq_ignore_ascii_case(heading));
-            others.any(|other| self.column(other) == Some(role)).then_some(role)
+            others.any(|other| self.role_of(other) == Some(role)).then_some(role)
         })
     }
 
-    pub(crate) fn column(&self, heading: &str) -> Option<Column> {
+    pub(crate) fn role_of(&self, heading: &str) -> Option<CellRole> {
         self.0.iter().rev().find_map(|option| match option {
             Override::Column(given, role) if given.eq_ignore_ascii_case(heading) => Some(*role),
             _ => None,
@@ -79,11 +81,11 @@ impl Overrides {
     }
 
     /// What a word means for this kind of operation. A meaning for just that kind wins over one for all.
-    pub(super) fn outcome(&self, word: &str, kind: Kind) -> Option<Outcome> {
-        self.outcome_in_scope(word, Some(kind)).or_else(|| self.outcome_in_scope(word, None))
+    pub(super) fn outcome(&self, word: &str, kind: OperationKind) -> Option<Outcome> {
+        self.outcome_of_status(word, Some(kind)).or_else(|| self.outcome_of_status(word, None))
     }
 
-    pub(crate) fn outcome_in_scope(&self, word: &str, scope: Option<Kind>) -> Option<Outcome> {
+    pub(crate) fn outcome_of_status(&self, word: &str, scope: Option<OperationKind>) -> Option<Outcome> {
         self.0.iter().rev().find_map(|option| match option {
             Override::Status(kind, given, outcome) if *kind == scope => {
                 given.eq_ignore_ascii_case(word).then_some(*outcome)

@@ -5,7 +5,7 @@
 //! since 1970, and a stamp or a duration is written to the millisecond or finer.
 
 use super::durations::{last_amount, unit_of_duration};
-use super::times::{ExactTime, Units};
+use super::times::{ExactTime, TimeUnits};
 
 /// In nanoseconds, like all amounts here.
 const MILLISECOND: u64 = 1_000_000;
@@ -35,7 +35,7 @@ impl Default for Precision {
 
 impl Precision {
     /// Notes a row, unless it has no duration.
-    pub(super) fn add(&mut self, stamp: ExactTime, duration: &str, units: Units) {
+    pub(super) fn add(&mut self, stamp: ExactTime, duration: &str, units: TimeUnits) {
         let Some(amount) = last_amount(duration) else { return };
         let Some(unit) = units.start.filter(|unit| stamp.is_from_real_clock(*unit)) else {
             self.has_plain_stamp = true;
@@ -43,12 +43,12 @@ impl Precision {
         };
         self.unit = unit;
 
-        let stamp_digit = stamp.clock_digit.unwrap_or_else(|| last_digit(stamp, unit));
+        let stamp_digit = stamp.resolution_ns.unwrap_or_else(|| last_digit(stamp, unit));
         self.stamp = self.stamp.min(stamp_digit);
 
         let duration_unit = unit_of_duration(duration).or(units.duration).unwrap_or(unit);
         self.duration = self.duration.min(last_digit(amount, duration_unit));
-        self.largest_amount = self.largest_amount.max(amount.whole);
+        self.largest_amount = self.largest_amount.max(amount.integer_part);
     }
 
     /// Whether durations that were read as whole seconds may have a smaller unit, down to nanoseconds. A program that
@@ -78,5 +78,5 @@ impl Precision {
 
 /// The value of the last digit of a number in this unit. It is at least a nanosecond.
 fn last_digit(number: ExactTime, unit: u32) -> u64 {
-    10_u64.pow(NANOSECOND_PLACES.saturating_sub(unit + number.decimals))
+    10_u64.pow(NANOSECOND_PLACES.saturating_sub(unit + number.decimal_places))
 }

@@ -1,7 +1,7 @@
 //! What every format of a log is reduced to: a [`Row`] of cells. A [`Record`] finds the cells of a row by their roles.
 
 use super::call::Argument;
-use super::columns::Column;
+use super::columns::CellRole;
 use super::input::{Parsed, Problem};
 use super::layout::Layout;
 use super::outcome::NOTHING;
@@ -14,7 +14,7 @@ pub(super) struct Cell<'a, 'l> {
     /// Its index in the layout.
     pub position: usize,
     pub heading: &'l str,
-    pub column: Option<Column>,
+    pub role: Option<CellRole>,
     pub content: Argument<'a>,
 }
 
@@ -22,22 +22,22 @@ impl<'a, 'l> Cell<'a, 'l> {
     /// A cell beyond the last heading continues the arguments.
     pub(super) fn new(layout: &'l Layout, position: usize, content: Argument<'a>) -> Cell<'a, 'l> {
         match layout.columns.get(position) {
-            Some((heading, column)) => Cell { position, heading, column: *column, content },
-            None => Cell { position, heading: "", column: Some(Column::Unnamed), content },
+            Some((heading, column)) => Cell { position, heading, role: *column, content },
+            None => Cell { position, heading: "", role: Some(CellRole::PositionalArgument), content },
         }
     }
 
     pub(super) fn is_empty(&self) -> bool {
-        self.content.word.is_empty()
+        self.content.text.is_empty()
     }
 
     /// Whether it holds at most what programs write into a field that they do not use.
     pub(super) fn is_blank(&self) -> bool {
-        self.content.word == "\"\"" || is_one_of(&self.content.word, &NOTHING)
+        self.content.text == "\"\"" || is_one_of(&self.content.text, &NOTHING)
     }
 
     pub(super) fn text(&self) -> String {
-        text_of(&self.content.word)
+        text_of(&self.content.text)
     }
 }
 
@@ -57,46 +57,46 @@ pub(super) struct Record<'a, 'l> {
     /// Sorted by role, which puts the arguments in their order, with the results last.
     pub cells: Vec<Cell<'a, 'l>>,
     /// Where the cells of each role are.
-    ranges: [Range<usize>; Column::COUNT],
+    ranges: [Range<usize>; CellRole::COUNT],
     pub is_positional: bool,
     /// An empty slice at the end of the record, where a missing cell is reported.
-    pub end: &'a str,
+    pub end_of_source: &'a str,
 }
 
 impl<'a, 'l> Record<'a, 'l> {
     pub(super) fn new(layout: &'l Layout, overrides: &'l Overrides, row: Row<'a, 'l>) -> Record<'a, 'l> {
         let Row { mut cells, is_positional, source, .. } = row;
-        cells.sort_by_key(|cell| cell.column);
+        cells.sort_by_key(|cell| cell.role);
 
-        let mut ranges = [const { 0..0 }; Column::COUNT];
+        let mut ranges = [const { 0..0 }; CellRole::COUNT];
         for (index, cell) in cells.iter().enumerate() {
-            let Some(column) = cell.column else { continue };
+            let Some(column) = cell.role else { continue };
             let range = &mut ranges[column as usize];
             if range.end == 0 {
                 range.start = index;
             }
             range.end = index + 1;
         }
-        Record { layout, overrides, cells, ranges, is_positional, end: &source[source.len()..] }
+        Record { layout, overrides, cells, ranges, is_positional, end_of_source: &source[source.len()..] }
     }
 
-    pub(super) fn all(&self, column: Column) -> &[Cell<'a, 'l>] {
+    pub(super) fn all(&self, column: CellRole) -> &[Cell<'a, 'l>] {
         let Range { start, end } = self.ranges[column as usize];
         &self.cells[start..end]
     }
 
-    pub(super) fn first(&self, column: Column) -> Option<&Cell<'a, 'l>> {
+    pub(super) fn first(&self, column: CellRole) -> Option<&Cell<'a, 'l>> {
         self.all(column).first()
     }
 
     /// The cells of a role that are not blank.
-    pub(super) fn filled(&self, column: Column) -> impl Iterator<Item = &Cell<'a, 'l>> {
+    pub(super) fn filled(&self, column: CellRole) -> impl Iterator<Item = &Cell<'a, 'l>> {
         self.all(column).iter().filter(|cell| !cell.is_blank())
     }
 
-    pub(super) fn require(&self, column: Column) -> Parsed<'a, &Argument<'a>> {
+    pub(super) fn require(&self, column: CellRole) -> Parsed<'a, &Argument<'a>> {
         self.first(column)
             .map(|cell| &cell.content)
-            .ok_or(Problem { key: "linearizable.incomplete", at: self.end })
+            .ok_or(Problem { message_key: "linearizable.incomplete", source: self.end_of_source })
     }
 }

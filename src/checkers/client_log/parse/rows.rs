@@ -10,7 +10,7 @@
 //! A bar begins with an *opener* such as `|` or `[`, continues with *strokes* such as `-`, and ends with a *closer*.
 //! `fold_char` maps characters that only look like these to their ASCII forms.
 
-use super::call::{self, Call, Kind, Reply};
+use super::call::{self, Call, OperationKind, Reply};
 use super::input::{Parsed, Problem, offset};
 use super::times::{next_interval, read_span};
 use super::words::{Words, is_blank, is_one_of, is_space, strip_line_number, strip_sign, text_of};
@@ -64,14 +64,17 @@ pub(super) fn read<'a>(line: &'a str, text: &str, above: &[Operation]) -> Parsed
         return Ok(Some(Row::Bars(read_bars(line, offset(line, body), &client)?)));
     }
     if begins_with_line(body) {
-        return Err(Problem { key: "linearizable.dashed-row", at: body.trim_start_matches(is_space) });
+        return Err(Problem {
+            message_key: "linearizable.dashed-row",
+            source: body.trim_start_matches(is_space),
+        });
     }
     if after_colon.is_none() || first_char.is_some_and(|ch| !ch.is_alphabetic()) {
         return Ok(None);
     }
 
     if let Some(times) = trailing_times(body) {
-        return Err(Problem { key: "linearizable.times-last", at: times });
+        return Err(Problem { message_key: "linearizable.times-last", source: times });
     }
 
     // A row may continue an earlier one.
@@ -85,7 +88,8 @@ fn trailing_times(body: &str) -> Option<&str> {
     let mut words = Words::new(body);
     while let Ok(Some(word)) = words.next() {
         // What follows the bare name of an operation is its argument, as in `write (1,2)`, and an arrow leads to a value.
-        if Kind::named(word).is_some() || is_one_of(word, &["->", "→", "=>", ":=", "=", "returns"]) {
+        if OperationKind::named(word).is_some() || is_one_of(word, &["->", "→", "=>", ":=", "=", "returns"])
+        {
             continue;
         }
 
@@ -146,7 +150,7 @@ fn read_sequence<'a>(text: &'a str, client: &str, first: u64) -> Parsed<'a, Vec<
 fn read_bars<'a>(line: &'a str, from: usize, client: &str) -> Parsed<'a, Vec<Operation>> {
     // A tab has no fixed width, so the columns after it are unknown.
     if let Some(tab) = line.trim_end().find('\t') {
-        return Err(Problem { key: "linearizable.tab", at: &line[tab..] });
+        return Err(Problem { message_key: "linearizable.tab", source: &line[tab..] });
     }
 
     let mut glyphs = glyphs(line).skip_while(|glyph| glyph.at < from).peekable();
@@ -158,7 +162,7 @@ fn read_bars<'a>(line: &'a str, from: usize, client: &str) -> Parsed<'a, Vec<Ope
             break;
         }
         if !opens_bar(opener.ch) {
-            return Err(Problem { key: "linearizable.outside-bar", at: &line[opener.at..] });
+            return Err(Problem { message_key: "linearizable.outside-bar", source: &line[opener.at..] });
         }
 
         let closer = glyphs.find(|glyph| ends_bar(line, opener, *glyph));

@@ -4,14 +4,14 @@
 //! there a doubt matters only beside plain numbers. A duration is added to its start, so its scale always matters.
 
 use super::input::{Parsed, Problem, is_number};
-use super::times::Units;
+use super::times::TimeUnits;
 use crate::model::lookalike::fold_to_ascii;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The most digits before a first thousands separator, and the number of those after it.
 const GROUP_DIGITS: usize = 3;
 
-/// One of the [`Units`], or `None` if the log does not show it.
+/// One of the [`TimeUnits`], or `None` if the log does not show it.
 type Unit = Option<u32>;
 
 /// What stands around the separator of a time.
@@ -63,7 +63,7 @@ impl<'a> Separators<'a> {
     }
 
     /// Notes the times of an operation, which have these units.
-    pub(super) fn add(&mut self, start: &'a str, duration: &'a str, units: Units) {
+    pub(super) fn add(&mut self, start: &'a str, duration: &'a str, units: TimeUnits) {
         let duration = duration.trim_end_matches(char::is_alphabetic).trim_end();
         if is_first_group(&fold_to_ascii(duration)) {
             self.small_units.insert(units.duration);
@@ -120,8 +120,8 @@ impl<'a> Separators<'a> {
             let may_group =
                 |unit| self.small_units.contains(unit) || (is_unusual && !separator.is_likely_decimal);
             let doubtful = separator.doubtful.iter().find(|(unit, _)| may_group(*unit));
-            if let Some((_, &at)) = doubtful.filter(|_| !separator.is_decimal) {
-                return Err(Problem { key: "linearizable.thousands", at });
+            if let Some((_, &source)) = doubtful.filter(|_| !separator.is_decimal) {
+                return Err(Problem { message_key: "linearizable.thousands", source });
             }
         }
         Ok(())

@@ -5,7 +5,7 @@
 //! The stamps count only as starts if, as ends, they make a client overlap its own next call; if the rows are sorted by
 //! stamp plus duration and not by stamp; or if only as ends, a read would return a value before any write of it began.
 
-use super::times::Span;
+use super::times::OperationTimes;
 
 /// Times are compared with this many decimal places.
 const DECIMALS: u32 = 12;
@@ -20,11 +20,11 @@ struct Call<'a> {
 /// The rows of a log in their order, with their stamps read as starts.
 #[derive(Default)]
 pub(super) struct Stamps<'a> {
-    rows: Vec<(&'a str, Span)>,
+    rows: Vec<(&'a str, OperationTimes)>,
 }
 
 impl<'a> Stamps<'a> {
-    pub(super) fn add(&mut self, client: &'a str, span: Span) {
+    pub(super) fn add(&mut self, client: &'a str, span: OperationTimes) {
         self.rows.push((client, span));
     }
 

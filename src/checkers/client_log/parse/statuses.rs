@@ -1,7 +1,7 @@
 //! The cells of a record that say how its operation ended.
 
-use super::call::{Kind, cas_result};
-use super::columns::Column;
+use super::call::{OperationKind, cas_result};
+use super::columns::CellRole;
 use super::history::Status;
 use super::input::{Parsed, Problem, is_number};
 use super::outcome::{NOTHING, Outcome, truth};
@@ -9,7 +9,7 @@ use super::record::{Cell, Record};
 use super::words::is_one_of;
 
 impl Cell<'_, '_> {
-    pub(super) fn status(&self, outcome: Outcome, kind: Kind) -> Status {
+    pub(super) fn status(&self, outcome: Outcome, kind: OperationKind) -> Status {
         let column = if self.heading.is_empty() { None } else { Some(self.heading.into()) };
         Status { column, outcome: outcome.for_kind(kind), word: self.text() }
     }
@@ -17,27 +17,31 @@ impl Cell<'_, '_> {
 
 impl<'a> Record<'a, '_> {
     /// What the columns for statuses say.
-    pub(super) fn statuses(&self, kind: Kind) -> Parsed<'a, Vec<Status>> {
+    pub(super) fn statuses(&self, kind: OperationKind) -> Parsed<'a, Vec<Status>> {
         let mut statuses = Vec::new();
-        for column in [Column::Status, Column::Flag, Column::Error] {
+        for column in [CellRole::Status, CellRole::SuccessFlag, CellRole::Error] {
             for cell in self.all(column) {
                 statuses.push(self.read_status(cell, column, kind)?);
             }
         }
 
         // A column that the user has called `swapped` may also hold the results of reads, which would be lost.
-        if kind == Kind::Read
-            && let Some(cell) = self.filled(Column::Swapped).find(|cell| truth(&cell.content.word).is_none())
-            && self.overrides.column(cell.heading).is_some()
+        if kind == OperationKind::Read
+            && let Some(cell) =
+                self.filled(CellRole::CasSucceeded).find(|cell| truth(&cell.content.text).is_none())
+            && self.overrides.role_of(cell.heading).is_some()
         {
-            return Err(Problem { key: "linearizable.result-in-swapped", at: cell.content.at });
+            return Err(Problem {
+                message_key: "linearizable.result-in-swapped",
+                source: cell.content.source,
+            });
         }
 
         // After an error, `found` and `swapped` only hold their default, which is false.
         let answer_column = match kind {
-            Kind::Read => Column::Found,
-            Kind::Cas => Column::Swapped,
-            Kind::Write | Kind::Append | Kind::Delete => return Ok(statuses),
+            OperationKind::Read => CellRole::KeyFound,
+            OperationKind::Cas => CellRole::CasSucceeded,
+            OperationKind::Write | OperationKind::Append | OperationKind::Delete => return Ok(statuses),
         };
         if statuses.iter().all(|status| status.outcome.is_answer()) {
             for cell in self.filled(answer_column) {
@@ -47,24 +51,25 @@ impl<'a> Record<'a, '_> {
         Ok(statuses)
     }
 
-    fn read_status(&self, cell: &Cell<'a, '_>, column: Column, kind: Kind) -> Parsed<'a, Status> {
-        let word = &cell.content.word;
+    fn read_status(&self, cell: &Cell<'a, '_>, column: CellRole, kind: OperationKind) -> Parsed<'a, Status> {
+        let word = &cell.content.text;
         // What the user says about an empty or false `ok` does not turn such an `error` beside it into an error.
         let is_unset = word.is_empty() || truth(word) == Some(false);
-        let is_no_error = is_unset && column == Column::Error && self.layout.has(Column::Flag);
+        let is_no_error = is_unset && column == CellRole::Error && self.layout.has(CellRole::SuccessFlag);
         let given = self.overrides.outcome(word, kind).filter(|_| !is_no_error);
 
         let outcome = given.or_else(|| Outcome::of_cell(word, column));
-        let outcome = outcome.ok_or(Problem { key: "linearizable.status", at: cell.content.at })?;
+        let outcome =
+            outcome.ok_or(Problem { message_key: "linearizable.status", source: cell.content.source })?;
         Ok(cell.status(outcome, kind))
     }
 
     /// Whether a status or a result says that the operation succeeded. The absence of an error does not.
-    pub(super) fn has_word_of_success(&self, kind: Kind) -> bool {
+    pub(super) fn has_word_of_success(&self, kind: OperationKind) -> bool {
         let mut statuses = self.statuses(kind).unwrap_or_default();
         statuses.extend(self.result_statuses(kind, None).unwrap_or_default());
 
-        let errors = self.all(Column::Error);
+        let errors = self.all(CellRole::Error);
         statuses.iter().any(|status| {
             let is_under_error = errors.iter().any(|cell| status.column.as_deref() == Some(cell.heading));
             status.outcome == Outcome::Succeeded && !is_under_error && !is_one_of(&status.word, &NOTHING)
@@ -72,28 +77,32 @@ impl<'a> Record<'a, '_> {
     }
 
     /// What the user has said about a result. If the file has statuses, a meaning for all operations is about those.
-    pub(super) fn given_outcome(&self, result: &str, kind: Kind) -> Option<Outcome> {
+    pub(super) fn given_outcome(&self, result: &str, kind: OperationKind) -> Option<Outcome> {
         if self.layout.has_status() {
-            self.overrides.outcome_in_scope(result, Some(kind))
+            self.overrides.outcome_of_status(result, Some(kind))
         } else {
             self.overrides.outcome(result, kind)
         }
     }
 
     /// What the results of any operation but a read say. `written` is its value, which a store may echo.
-    pub(super) fn result_statuses(&self, kind: Kind, written: Option<&str>) -> Parsed<'a, Vec<Status>> {
+    pub(super) fn result_statuses(
+        &self,
+        kind: OperationKind,
+        written: Option<&str>,
+    ) -> Parsed<'a, Vec<Status>> {
         let mut statuses = Vec::new();
-        for cell in self.filled(Column::Read).chain(self.filled(Column::Result)) {
+        for cell in self.filled(CellRole::ReadValue).chain(self.filled(CellRole::Result)) {
             let word = cell.text();
-            let is_echo = written == Some(&*cell.content.word);
+            let is_echo = written == Some(&*cell.content.text);
             // A delete may return the number of keys, and a write beside its status a version.
-            let is_count = is_number(&word) && (kind == Kind::Delete || self.layout.has_status());
+            let is_count = is_number(&word) && (kind == OperationKind::Delete || self.layout.has_status());
 
-            let outcome = match cas_result(&word).filter(|_| kind == Kind::Cas) {
+            let outcome = match cas_result(&word).filter(|_| kind == OperationKind::Cas) {
                 Some(true) => Outcome::Succeeded,
-                Some(false) => Outcome::Refused,
-                None if cell.column == Some(Column::Read) => continue,
-                None if kind != Kind::Cas && (is_echo || is_count) => continue,
+                Some(false) => Outcome::CasMismatch,
+                None if cell.role == Some(CellRole::ReadValue) => continue,
+                None if kind != OperationKind::Cas && (is_echo || is_count) => continue,
                 // A number may be a value, and need not be an HTTP status.
                 None if is_number(&word) => Outcome::Unrecognized,
                 None => Outcome::of_text(&word),
@@ -101,7 +110,10 @@ impl<'a> Record<'a, '_> {
 
             let outcome = self.given_outcome(&word, kind).unwrap_or(outcome);
             if outcome == Outcome::Unrecognized {
-                return Err(Problem { key: "linearizable.unknown-result", at: cell.content.at });
+                return Err(Problem {
+                    message_key: "linearizable.unknown-result",
+                    source: cell.content.source,
+                });
             }
             statuses.push(cell.status(outcome, kind));
         }

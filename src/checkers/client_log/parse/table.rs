@@ -10,7 +10,7 @@
 
 use super::call::Argument;
 use super::cells::{DELIMITERS, Separator, split_at_delimiter, split_strictly};
-use super::columns::{Column, REQUIRED};
+use super::columns::{CellRole, REQUIRED};
 use super::input::{Parsed, Problem, offset};
 use super::layout::Layout;
 use super::overrides::Overrides;
@@ -45,10 +45,10 @@ impl Header {
         let cells = split_at_delimiter(line, delimiter);
 
         // A row in Markdown begins with a delimiter, and so with an empty cell.
-        let client_index = cells.iter().position(|cell| !cell.word.is_empty())?;
+        let client_index = cells.iter().position(|cell| !cell.text.is_empty())?;
         let has_enough_cells = cells.len() >= client_index + REQUIRED.len();
         let start_index = client_index + 1;
-        if !has_enough_cells || !is_time(cells[start_index].at) {
+        if !has_enough_cells || !is_time(cells[start_index].source) {
             return None;
         }
 
@@ -78,7 +78,7 @@ impl Header {
             return false;
         }
         let Ok(cells) = self.separator.split(line) else { return false };
-        cells.last().is_some_and(|cell| cell.at.starts_with('"'))
+        cells.last().is_some_and(|cell| cell.source.starts_with('"'))
     }
 
     /// A row that fits its header under RFC 4180 is read that way. Otherwise a cell may hold a call such as `put(x,1)`.
@@ -96,30 +96,31 @@ impl Header {
     pub(super) fn fits(&self, line: &str) -> bool {
         let Separator::Delimiter(delimiter) = self.separator else { return false };
         let cells = split_strictly(line, delimiter);
-        cells.len() == self.layout.columns.len() && cells.iter().any(|cell| is_time(cell.at))
+        cells.len() == self.layout.columns.len() && cells.iter().any(|cell| is_time(cell.source))
     }
 
     /// Whether the cell of the operation ends within parentheses.
     fn splits_call(&self, cells: &[Argument<'_>]) -> bool {
-        let count = |cell: &Argument<'_>, sign| cell.at.chars().filter(|ch| fold_char(*ch) == sign).count();
+        let count =
+            |cell: &Argument<'_>, sign| cell.source.chars().filter(|ch| fold_char(*ch) == sign).count();
         let mut named = self.layout.columns.iter().zip(cells);
         named.any(|((_, column), cell)| {
-            *column == Some(Column::Operation) && count(cell, '(') > count(cell, ')')
+            *column == Some(CellRole::Operation) && count(cell, '(') > count(cell, ')')
         })
     }
 
     fn to_row<'a>(&self, contents: Vec<Argument<'a>>, row: &'a str, line: usize) -> Parsed<'a, Row<'a, '_>> {
         let layout = &self.layout;
         let names_arguments = layout.has_arguments();
-        let ends_with_argument = || layout.roles().last().is_some_and(Column::is_argument);
+        let ends_with_argument = || layout.roles().last().is_some_and(CellRole::is_argument);
 
         // Cells beyond the last heading continue the arguments. After any other column, they show a shifted row.
-        let surplus = contents.iter().skip(layout.columns.len()).find(|cell| !cell.word.is_empty());
+        let surplus = contents.iter().skip(layout.columns.len()).find(|cell| !cell.text.is_empty());
         if let Some(cell) = surplus
             && names_arguments
             && !ends_with_argument()
         {
-            return Err(Problem { key: "linearizable.surplus-cell", at: cell.at });
+            return Err(Problem { message_key: "linearizable.surplus-cell", source: cell.source });
         }
 
         // Spaces cannot show which cell is empty.
@@ -162,7 +163,7 @@ pub(super) fn incomplete_header(line: &str, overrides: &Overrides) -> Option<Lay
         let cells = split_at_delimiter(line, delimiter);
         let layout = layout_of(&cells, overrides);
 
-        let is_header = layout.roles().count() >= 2 && !cells.iter().any(|cell| is_time(cell.at));
+        let is_header = layout.roles().count() >= 2 && !cells.iter().any(|cell| is_time(cell.source));
         (is_header && !layout.missing().is_empty()).then_some(layout)
     })
 }
@@ -171,7 +172,7 @@ pub(super) fn incomplete_header(line: &str, overrides: &Overrides) -> Option<Lay
 fn layout_of(cells: &[Argument<'_>], overrides: &Overrides) -> Layout {
     let mut headings = Vec::new();
     for (cell, number) in cells.iter().zip(1_usize..) {
-        headings.push(if cell.word.is_empty() { format!("#{number}") } else { cell.word.to_string() });
+        headings.push(if cell.text.is_empty() { format!("#{number}") } else { cell.text.to_string() });
     }
     Layout::of(headings, overrides)
 }

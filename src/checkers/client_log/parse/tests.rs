@@ -203,7 +203,7 @@ fn errors_have_a_line_a_column_and_a_cause() {
     ] {
         let error = parse(text).unwrap_err();
         assert_eq!(
-            format!("{}:{} {}", error.line, error.column, error.key.split_once('.').unwrap().1),
+            format!("{}:{} {}", error.line, error.column, error.message_key.split_once('.').unwrap().1),
             expected,
             "{text}"
         );
@@ -220,7 +220,10 @@ fn cut_and_deeply_nested_input_never_panics() {
             }
         }
     }
-    assert_eq!(parse(&format!("{{:value {}", "[".repeat(50_000))).unwrap_err().key, "linearizable.unclosed");
+    assert_eq!(
+        parse(&format!("{{:value {}", "[".repeat(50_000))).unwrap_err().message_key,
+        "linearizable.unclosed"
+    );
 }
 
 #[test]
@@ -240,6 +243,6 @@ fn heavy_a_history_has_a_size_limit() {
     for (operation, lines) in [("A 0 1 read x 1\n", 1), ("0 :invoke :read nil\n0 :ok :read 1\n", 2)] {
         assert_eq!(parse(&operation.repeat(MAX_OPERATIONS)).unwrap().operations.len(), MAX_OPERATIONS);
         let error = parse(&operation.repeat(MAX_OPERATIONS + 1)).unwrap_err();
-        assert_eq!((error.key, error.line), ("linearizable.too-long", lines * MAX_OPERATIONS + 1));
+        assert_eq!((error.message_key, error.line), ("linearizable.too-long", lines * MAX_OPERATIONS + 1));
     }
 }

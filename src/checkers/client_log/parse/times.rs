@@ -31,7 +31,7 @@ const UNITS: [(u32, &str); 4] = [
 
 /// The [`UNITS`] of the start, or of an end that replaces it, and of the duration, as far as a log shows them.
 #[derive(Clone, Copy, Default)]
-pub(super) struct Units {
+pub(super) struct TimeUnits {
     pub start: Option<u32>,
     pub duration: Option<u32>,
 }
@@ -54,9 +54,9 @@ pub(super) fn unit_of_start(word: &str, heading: &str, duration: Option<u32>) ->
     if clock != TimeFormat::Number {
         return Some(0);
     }
-    let by_size = unit_since_1970(time.whole);
+    let by_size = unit_since_1970(time.integer_part);
     // Beside a finer duration, a whole number may just as well be an uptime in that unit.
-    named_unit(heading).or(by_size.filter(|_| time.decimals > 0 || by_size >= duration))
+    named_unit(heading).or(by_size.filter(|_| time.decimal_places > 0 || by_size >= duration))
 }
 
 /// What the spelling of a time says about the rest of its log.
@@ -74,25 +74,25 @@ enum Spelling {
 /// A time with all its digits.
 #[derive(Clone, Copy)]
 pub(super) struct ExactTime {
-    pub whole: u64,
+    pub integer_part: u64,
     /// In parts of [`ONE`]. A leap second prolongs the second before it, so there it is at least one.
     fraction: u128,
     /// The number of decimal places that were written. A time of day always has nine.
-    pub decimals: u32,
+    pub decimal_places: u32,
     /// For a time of day, the value of its last written digit, in nanoseconds.
-    pub clock_digit: Option<u64>,
+    pub resolution_ns: Option<u64>,
     spelling: Spelling,
     /// Whether a 12-hour clock could have written it.
     fits_twelve_hours: bool,
 }
 
 impl From<u64> for ExactTime {
-    fn from(whole: u64) -> ExactTime {
+    fn from(integer_part: u64) -> ExactTime {
         ExactTime {
-            whole,
+            integer_part,
             fraction: 0,
-            decimals: 0,
-            clock_digit: None,
+            decimal_places: 0,
+            resolution_ns: None,
             spelling: Spelling::Other,
             fits_twelve_hours: false,
         }
@@ -100,53 +100,59 @@ impl From<u64> for ExactTime {
 }
 
 impl ExactTime {
-    /// The time that has these digits, of which the last `decimals` follow the point. `None` if it is out of range.
-    fn new(digits: u128, decimals: u32) -> Option<ExactTime> {
-        let padding = 10_u128.pow(EXACT_DECIMALS.checked_sub(decimals)?);
-        let unit = 10_u128.pow(decimals);
+    /// The time that has these digits, of which the last `decimal_places` follow the point. `None` if it is out of
+    /// range.
+    fn new(digits: u128, decimal_places: u32) -> Option<ExactTime> {
+        let padding = 10_u128.pow(EXACT_DECIMALS.checked_sub(decimal_places)?);
+        let unit = 10_u128.pow(decimal_places);
         let whole = u64::try_from(digits / unit).ok().filter(|whole| *whole <= MAX_TIME)?;
-        Some(ExactTime { fraction: digits % unit * padding, decimals, ..whole.into() })
+        Some(ExactTime { fraction: digits % unit * padding, decimal_places, ..whole.into() })
     }
 
     /// What times are compared by.
     fn value(self) -> (u64, u128) {
-        (self.whole, self.fraction)
+        (self.integer_part, self.fraction)
     }
 
     pub(super) fn plus(self, duration: ExactTime) -> ExactTime {
         let fraction = self.fraction + duration.fraction;
-        let whole = self.whole + duration.whole + (fraction / ONE) as u64;
-        ExactTime { whole, fraction: fraction % ONE, decimals: self.decimals_beside(duration), ..self }
+        let integer_part = self.integer_part + duration.integer_part + (fraction / ONE) as u64;
+        ExactTime {
+            integer_part,
+            fraction: fraction % ONE,
+            decimal_places: self.decimals_beside(duration),
+            ..self
+        }
     }
 
     /// The result is at least 0. No operation ends before that, so the same operations overlap.
     pub(super) fn minus(self, duration: ExactTime) -> ExactTime {
         let borrows = self.fraction < duration.fraction;
         let fraction = self.fraction + u128::from(borrows) * ONE - duration.fraction;
-        let whole = self.whole.checked_sub(duration.whole + u64::from(borrows));
+        let whole = self.integer_part.checked_sub(duration.integer_part + u64::from(borrows));
 
         let (whole, fraction) = whole.map_or((0, 0), |whole| (whole, fraction));
-        ExactTime { whole, fraction, decimals: self.decimals_beside(duration), ..self }
+        ExactTime { integer_part: whole, fraction, decimal_places: self.decimals_beside(duration), ..self }
     }
 
     /// The decimal places of a sum or a difference.
     fn decimals_beside(self, duration: ExactTime) -> u32 {
         // Three decimal places would suggest a thousands separator, which `Separators` rules out for a duration.
-        self.decimals.max(if duration.decimals == 3 { 4 } else { duration.decimals })
+        self.decimal_places.max(if duration.decimal_places == 3 { 4 } else { duration.decimal_places })
     }
 
     /// Takes two parts for minutes and seconds, instead of hours and minutes.
     fn reread_as_minutes(&mut self) {
         if let Spelling::TwoParts(count) = self.spelling {
             let count = u64::from(count);
-            self.whole = (self.whole + count).saturating_sub(60 * count);
+            self.integer_part = (self.integer_part + count).saturating_sub(60 * count);
             self.spelling = Spelling::MinutesAndSeconds;
         }
     }
 
     /// Its digits up to this decimal place, which is at most [`MAX_DECIMALS`].
     pub(super) fn digits(self, decimals: u32) -> u128 {
-        u128::from(self.whole) * 10_u128.pow(decimals)
+        u128::from(self.integer_part) * 10_u128.pow(decimals)
             + self.fraction / 10_u128.pow(EXACT_DECIMALS - decimals)
     }
 
@@ -160,14 +166,14 @@ impl ExactTime {
         match self.spelling {
             Spelling::MinutesAndSeconds | Spelling::Abbreviated => false,
             Spelling::TwoParts(_) | Spelling::Other => {
-                self.clock_digit.is_some() || unit_since_1970(self.whole) == Some(unit)
+                self.resolution_ns.is_some() || unit_since_1970(self.integer_part) == Some(unit)
             }
         }
     }
 
     /// Whether a time such as `4.000` or `4,000` could also be four thousand.
     fn may_be_thousands(self) -> bool {
-        self.decimals == 3 && (1..1_000).contains(&self.whole)
+        self.decimal_places == 3 && (1..1_000).contains(&self.integer_part)
     }
 }
 
@@ -183,22 +189,22 @@ pub(super) enum Stamp {
 
 /// The times of an operation, as they are written.
 #[derive(Clone, Copy)]
-pub(super) struct Span {
+pub(super) struct OperationTimes {
     pub start: ExactTime,
     pub end: Option<ExactTime>,
-    pub clock: TimeFormat,
-    pub stamp: Stamp,
+    pub format: TimeFormat,
+    pub recorded_end_point: Stamp,
 }
 
-impl Span {
+impl OperationTimes {
     /// The time that its [`Stamp`] names.
     pub(super) fn stamped_time(&self) -> ExactTime {
-        self.end.filter(|_| self.stamp == Stamp::End).unwrap_or(self.start)
+        self.end.filter(|_| self.recorded_end_point == Stamp::End).unwrap_or(self.start)
     }
 
     /// Whether only the time is known at which the call ended or the client gave up. The start then holds that time.
     pub(super) fn lacks_start(&self) -> bool {
-        self.stamp == Stamp::EndAlone
+        self.recorded_end_point == Stamp::EndAlone
     }
 
     /// Whether one of its times has only minutes and seconds.
@@ -206,7 +212,7 @@ impl Span {
         self.end.iter().chain([&self.start]).any(|time| time.spelling == Spelling::MinutesAndSeconds)
     }
 
-    /// Adapts it to a log whose times [lack hours](Span::lacks_hours).
+    /// Adapts it to a log whose times [lack hours](OperationTimes::lacks_hours).
     pub(super) fn reread_as_minutes(&mut self) {
         self.end.iter_mut().chain([&mut self.start]).for_each(ExactTime::reread_as_minutes);
     }
@@ -223,12 +229,12 @@ impl Span {
 }
 
 /// Whether rounding seems to have given most operations the same start as another one.
-pub(super) fn look_rounded(spans: &[Span]) -> bool {
+pub(super) fn look_rounded(spans: &[OperationTimes]) -> bool {
     share_stamps(spans.iter().filter(|span| span.may_be_rounded()), spans.len())
 }
 
 /// Whether more than half of the `total` operations are among these, and have the same stamp as another of them.
-pub(super) fn share_stamps<'a>(suspects: impl Iterator<Item = &'a Span>, total: usize) -> bool {
+pub(super) fn share_stamps<'a>(suspects: impl Iterator<Item = &'a OperationTimes>, total: usize) -> bool {
     let mut starts: Vec<_> = suspects.map(|span| span.stamped_time().value()).collect();
     starts.sort_unstable();
 
@@ -238,7 +244,7 @@ pub(super) fn share_stamps<'a>(suspects: impl Iterator<Item = &'a Span>, total: 
 
 /// Reads the two times that come next in a line, written together or as separate words. `missing` is the key of the
 /// error if the line ends before them.
-pub(super) fn next_span<'a>(words: &mut Words<'a>, missing: &'static str) -> Parsed<'a, Span> {
+pub(super) fn next_span<'a>(words: &mut Words<'a>, missing: &'static str) -> Parsed<'a, OperationTimes> {
     if let Some((start, end)) = next_interval(words) {
         return read_span(start, end);
     }
@@ -303,24 +309,25 @@ fn split_time(text: &str) -> Option<(&str, &str)> {
 }
 
 /// Reads the start and the end of an operation.
-pub(super) fn read_span<'a>(start_word: &'a str, end_word: &'a str) -> Parsed<'a, Span> {
-    let (start, clock) = read_time(start_word, "linearizable.start")?;
+pub(super) fn read_span<'a>(start_word: &'a str, end_word: &'a str) -> Parsed<'a, OperationTimes> {
+    let (start, format) = read_time(start_word, "linearizable.start")?;
     if is_one_of(end_word, &NO_REPLY) {
-        return Ok(Span { start, end: None, clock, stamp: Stamp::Start });
+        return Ok(OperationTimes { start, end: None, format, recorded_end_point: Stamp::Start });
     }
 
     let (end, end_clock) = read_time(end_word, "linearizable.end")?;
-    if end_clock != clock {
-        return Err(Problem { key: "linearizable.mixed-times", at: end_word });
+    if end_clock != format {
+        return Err(Problem { message_key: "linearizable.mixed-times", source: end_word });
     }
 
-    let mut span = Span { start, end: Some(end), clock, stamp: Stamp::Start };
+    let mut span = OperationTimes { start, end: Some(end), format, recorded_end_point: Stamp::Start };
     if span.lacks_hours() {
         span.reread_as_minutes();
     }
     if span.end.is_some_and(|end| end.value() < span.start.value()) {
-        let key = if end.may_be_thousands() { "linearizable.thousands" } else { "linearizable.backward" };
-        return Err(Problem { key, at: end_word });
+        let message_key =
+            if end.may_be_thousands() { "linearizable.thousands" } else { "linearizable.backward" };
+        return Err(Problem { message_key, source: end_word });
     }
     Ok(span)
 }
@@ -342,8 +349,8 @@ pub(super) fn read_time<'a>(word: &'a str, error_key: &'static str) -> Parsed<'a
     }
     match read_wall_time(word) {
         Some(time) => Ok(time),
-        None if begins_with_date(word) => Err(Problem { key: "linearizable.date", at: word }),
-        None if has_unit(word) => Err(Problem { key: "linearizable.time-unit", at: word }),
+        None if begins_with_date(word) => Err(Problem { message_key: "linearizable.date", source: word }),
+        None if has_unit(word) => Err(Problem { message_key: "linearizable.time-unit", source: word }),
         None => Ok((read_number(word, 0, error_key)?, TimeFormat::Number)),
     }
 }
@@ -384,21 +391,21 @@ fn read_iso_time(word: &str) -> Option<(ExactTime, TimeFormat)> {
     let written = dates::parse(word)?;
     let mut time = ExactTime::new(written.nanoseconds.try_into().ok()?, 9)?;
     time.fraction += ONE * u128::from(written.is_leap_second);
-    time.clock_digit = Some(written.precision_ns);
+    time.resolution_ns = Some(written.precision_ns);
     time.fits_twelve_hours = written.fits_twelve_hours;
     Some((time, written.format))
 }
 
 /// Moves each time on by the leap seconds that the log has before it.
-fn insert_leap_seconds(spans: &mut [Span]) {
+fn insert_leap_seconds(spans: &mut [OperationTimes]) {
     let times: Vec<_> =
         spans.iter_mut().flat_map(|span| span.end.iter_mut().chain([&mut span.start])).collect();
     let mut leaps: Vec<u64> =
-        times.iter().filter(|time| time.fraction >= ONE).map(|time| time.whole).collect();
+        times.iter().filter(|time| time.fraction >= ONE).map(|time| time.integer_part).collect();
     leaps.sort_unstable();
     leaps.dedup();
     for time in times {
-        time.whole += leaps.partition_point(|leap| *leap < time.whole) as u64;
+        time.integer_part += leaps.partition_point(|leap| *leap < time.integer_part) as u64;
     }
 }
 
@@ -416,7 +423,7 @@ pub(super) fn count_from_first_start(operations: &mut [Operation], failed: &mut 
 
 /// Reads a number such as `0,5` or `5e-05`, and moves its decimal point to the right by `shift` places.
 pub(super) fn read_number<'a>(word: &'a str, shift: i64, error_key: &'static str) -> Parsed<'a, ExactTime> {
-    let malformed = Problem { key: error_key, at: word };
+    let malformed = Problem { message_key: error_key, source: word };
     let folded = fold_to_ascii(word);
 
     // 1. Split it into its parts.
@@ -433,7 +440,7 @@ pub(super) fn read_number<'a>(word: &'a str, shift: i64, error_key: &'static str
     let zeros = "0".repeat(usize::try_from(-decimals).unwrap_or(0));
     let digits = [whole, fraction, &zeros].concat().parse().ok();
     let time = digits.and_then(|digits| ExactTime::new(digits, decimals.max(0) as u32));
-    let time = time.ok_or(Problem { key: "linearizable.late", at: word })?;
+    let time = time.ok_or(Problem { message_key: "linearizable.late", source: word })?;
     Ok(if zeros.is_empty() { time } else { ExactTime { spelling: Spelling::Abbreviated, ..time } })
 }
 
@@ -454,7 +461,11 @@ fn read_plain_number(word: &str) -> Option<ExactTime> {
 }
 
 /// Gives each operation the times of its span, all with the same decimal places. `text` is where they were read.
-pub(super) fn align<'a>(operations: &mut [Operation], spans: &mut [Span], text: &'a str) -> Parsed<'a, ()> {
+pub(super) fn align<'a>(
+    operations: &mut [Operation],
+    spans: &mut [OperationTimes],
+    text: &'a str,
+) -> Parsed<'a, ()> {
     insert_leap_seconds(spans);
     let mut times = Vec::with_capacity(2 * spans.len());
     for (span, operation) in spans.iter().zip(&*operations) {
@@ -473,22 +484,23 @@ pub(super) fn align<'a>(operations: &mut [Operation], spans: &mut [Span], text: 
 
 /// The most decimal places that some time has, and with which none exceeds [`MAX_TIME`]. Each comes with its line.
 fn common_decimals(mut times: Vec<(ExactTime, usize)>, text: &str) -> Parsed<'_, u32> {
-    let finest = times.iter().copied().max_by_key(|(time, _)| time.decimals);
+    let finest = times.iter().copied().max_by_key(|(time, _)| time.decimal_places);
     let latest = times.iter().copied().max_by_key(|(time, _)| time.value());
     let (Some((finest, finest_line)), Some((latest, latest_line))) = (finest, latest) else { return Ok(0) };
 
     // Whether `4.000` is four or four thousand changes the order only if there also are plain numbers.
-    let has_plain_number = times.iter().any(|(time, _)| time.decimals == 0 && time.whole > 0);
-    let has_clear_fraction = times.iter().any(|(time, _)| time.decimals > 0 && !time.may_be_thousands());
-    if finest.decimals > 0 && has_plain_number && !has_clear_fraction {
+    let has_plain_number = times.iter().any(|(time, _)| time.decimal_places == 0 && time.integer_part > 0);
+    let has_clear_fraction =
+        times.iter().any(|(time, _)| time.decimal_places > 0 && !time.may_be_thousands());
+    if finest.decimal_places > 0 && has_plain_number && !has_clear_fraction {
         return Err(problem_in_line("linearizable.thousands", text, finest_line));
     }
 
     let too_many_digits = || problem_in_line("linearizable.late", text, latest_line);
     let fits = |decimals: &u32| latest.digits(*decimals) <= u128::from(MAX_TIME);
-    let decimals = (0..=finest.decimals.min(MAX_DECIMALS)).rfind(fits).ok_or_else(too_many_digits)?;
+    let decimals = (0..=finest.decimal_places.min(MAX_DECIMALS)).rfind(fits).ok_or_else(too_many_digits)?;
 
-    if decimals < finest.decimals {
+    if decimals < finest.decimal_places {
         times.sort_unstable_by_key(|(time, _)| time.value());
         times.dedup_by_key(|(time, _)| time.value());
         let distinct = times.len();
@@ -501,6 +513,6 @@ fn common_decimals(mut times: Vec<(ExactTime, usize)>, text: &str) -> Parsed<'_,
 }
 
 /// A problem with a whole line of a text, counted from 1.
-fn problem_in_line<'a>(key: &'static str, text: &'a str, line: usize) -> Problem<'a> {
-    Problem { key, at: text.lines().nth(line - 1).unwrap_or(text).trim() }
+fn problem_in_line<'a>(message_key: &'static str, text: &'a str, line: usize) -> Problem<'a> {
+    Problem { message_key, source: text.lines().nth(line - 1).unwrap_or(text).trim() }
 }

@@ -6,8 +6,8 @@
 
 use super::assumption::{Assumption, Excerpt};
 use super::call::{self, Call, Reply};
-use super::columns::Column;
-use super::entry::{Entries, Entry, Evidence};
+use super::columns::CellRole;
+use super::entry::{HistoryBuilder, OperationNotes, ParsedOperation};
 use super::error::ParseError;
 use super::history::{ClientHistory, ReadingNotes, Status};
 use super::input::{Parsed, Problem, offset};
@@ -18,7 +18,7 @@ use super::overrides::Overrides;
 use super::record::Record;
 use super::rows::{self, Row};
 use super::table::{self, Header};
-use super::times::{Span, Units, next_span};
+use super::times::{OperationTimes, TimeUnits, next_span};
 use super::words::{Words, is_blank, is_one_of, strip_line_number, text_of, value_of};
 use crate::model::linearizability::operation::{Action, Initial, InitialValue};
 use crate::model::lookalike::fold_char;
@@ -64,9 +64,9 @@ pub(super) fn read(text: &str, overrides: &Overrides) -> Result<ClientHistory, P
     // A comment that names the parts of a typed line in their usual order may describe them only loosely.
     let layout = &header.layout;
     let mut history = if layout.roles().is_sorted()
-        && (layout.has(Column::Key) || !layout.has(Column::Value))
-        && layout.has(Column::Start)
-        && layout.has(Column::End)
+        && (layout.has(CellRole::Key) || !layout.has(CellRole::Value))
+        && layout.has(CellRole::Start)
+        && layout.has(CellRole::End)
     {
         read_list(text, overrides).or_else(|error| as_table(&header, line).map_err(|_| error))?
     } else {
@@ -125,13 +125,13 @@ fn read_table<'a>(
     for line in lines_with_content(text) {
         if line.number < header_line.number {
             // The other lines above the header are titles.
-            read_setting(line.text, &mut interpreter.entries.history.initial)?;
+            read_setting(line.text, &mut interpreter.builder.history.initial_values)?;
         } else if offset(text, line.text) >= row_end && line.text != header_line.text {
             let row = header.whole_row(text, line.text);
             row_end = offset(text, row) + row.len();
 
             if let Err(problem) = header.split(row, line.number).and_then(|row| interpreter.add(row))
-                && !read_setting(line.text, &mut interpreter.entries.history.initial)?
+                && !read_setting(line.text, &mut interpreter.builder.history.initial_values)?
             {
                 return Err(problem);
             }
@@ -147,7 +147,7 @@ fn read_table<'a>(
 fn note_repeated_header(text: &str, header: Line<'_>, notes: &mut ReadingNotes) {
     let mut below = text.lines().zip(1..).skip(header.number);
     if let Some((repeated, line)) = below.find(|(line, _)| *line == header.text) {
-        notes.assumptions.push(Assumption::Text(Excerpt { line, text: repeated.trim().into() }));
+        notes.assumptions.push(Assumption::IgnoredText(Excerpt { line, text: repeated.trim().into() }));
     }
 }
 
@@ -156,7 +156,7 @@ fn note_commented_rows(text: &str, notes: &mut ReadingNotes, is_row: impl Fn(&st
     for (line, number) in text.lines().zip(1..).filter(|(line, _)| is_blank(line) && is_row(line)) {
         notes.commented_rows.push(number);
         if table::may_begin_with_cell(line) {
-            notes.possible_rows.push(number);
+            notes.comments_that_may_be_rows.push(number);
         }
     }
 }
@@ -178,7 +178,10 @@ fn read_list(text: &str, overrides: &Overrides) -> Result<ClientHistory, ParseEr
         if let Some(layout) = incomplete_header(line.text, overrides) {
             return Err(ParseError::missing_columns(text, line.text, &layout));
         }
-        return Err(ParseError { needs_example: list.notation.is_none(), ..ParseError::new(text, problem) });
+        return Err(ParseError {
+            needs_format_example: list.notation.is_none(),
+            ..ParseError::new(text, problem)
+        });
     }
 
     let mut history =
@@ -196,7 +199,7 @@ fn read_list(text: &str, overrides: &Overrides) -> Result<ClientHistory, ParseEr
 /// Collects the lines of a text without a header.
 #[derive(Default)]
 struct List {
-    entries: Entries,
+    entries: HistoryBuilder,
     /// The notation of the first operation.
     notation: Option<Notation>,
 }
@@ -207,7 +210,7 @@ impl List {
             Ok(entry) => return self.add(entry, Notation::OnePerLine, line),
             Err(problem) => problem,
         };
-        if read_setting(line.text, &mut self.entries.history.initial)? {
+        if read_setting(line.text, &mut self.entries.history.initial_values)? {
             return Ok(());
         }
 
@@ -219,10 +222,10 @@ impl List {
         operations.into_iter().try_for_each(|operation| self.add(operation.into(), notation, line))
     }
 
-    fn add<'a>(&mut self, entry: Entry, notation: Notation, line: Line<'a>) -> Parsed<'a, ()> {
+    fn add<'a>(&mut self, entry: ParsedOperation, notation: Notation, line: Line<'a>) -> Parsed<'a, ()> {
         let first_notation = *self.notation.get_or_insert(notation);
         if notation != first_notation {
-            return Err(Problem { key: "linearizable.mixed", at: line.text });
+            return Err(Problem { message_key: "linearizable.mixed", source: line.text });
         }
         self.entries.add(entry, line.text, line.number)
     }
@@ -237,7 +240,7 @@ fn incomplete_header(line: &str, overrides: &Overrides) -> Option<Layout> {
 }
 
 /// Reads a line with one operation, which may begin with a line number.
-fn read_listed<'a>(line: &'a str, overrides: &Overrides) -> Parsed<'a, Entry> {
+fn read_listed<'a>(line: &'a str, overrides: &Overrides) -> Parsed<'a, ParsedOperation> {
     let problem = match read_unnumbered(line, overrides) {
         Ok(entry) => return Ok(entry),
         Err(problem) => problem,
@@ -245,23 +248,24 @@ fn read_listed<'a>(line: &'a str, overrides: &Overrides) -> Parsed<'a, Entry> {
     let Some(rest) = strip_line_number(line) else { return Err(problem) };
 
     // The number may also be the client. If both readings fail, the one that got further names the problem.
-    read_unnumbered(rest, overrides)
-        .map_err(|other| if offset(line, other.at) > offset(line, problem.at) { other } else { problem })
+    read_unnumbered(rest, overrides).map_err(|other| {
+        if offset(line, other.source) > offset(line, problem.source) { other } else { problem }
+    })
 }
 
 /// Reads a client, two times and an operation, separated by spaces or as the cells of a table without a header.
-fn read_unnumbered<'a>(line: &'a str, overrides: &Overrides) -> Parsed<'a, Entry> {
+fn read_unnumbered<'a>(line: &'a str, overrides: &Overrides) -> Parsed<'a, ParsedOperation> {
     read_spaced(line, overrides).or_else(|problem| match Header::implied_by(line) {
         Some(header) => interpret::entry(
             &Record::new(&header.layout, overrides, header.split(line, 0)?),
-            Units::default(),
+            TimeUnits::default(),
         ),
         None => Err(problem),
     })
 }
 
 /// Reads a client, two times and an operation, separated by spaces.
-fn read_spaced<'a>(line: &'a str, overrides: &Overrides) -> Parsed<'a, Entry> {
+fn read_spaced<'a>(line: &'a str, overrides: &Overrides) -> Parsed<'a, ParsedOperation> {
     const INCOMPLETE: &str = "linearizable.incomplete";
     let mut words = Words::new(line);
     let client = text_of(words.require(INCOMPLETE)?.trim_end_matches(|ch| fold_char(ch) == ':'));
@@ -274,12 +278,12 @@ fn read_spaced<'a>(line: &'a str, overrides: &Overrides) -> Parsed<'a, Entry> {
             (call, vec![status])
         }
     };
-    Ok(Entry::new(&client, span, call, Evidence { statuses, ..Evidence::default() }))
+    Ok(ParsedOperation::new(&client, span, call, OperationNotes { statuses, ..OperationNotes::default() }))
 }
 
 /// Reads an operation that is followed by a status, as in `write x 1 timeout`. The status may begin at any token, so
 /// each one is tried in turn.
-fn read_call_with_status(text: &str, span: &Span, overrides: &Overrides) -> Option<(Call, Status)> {
+fn read_call_with_status(text: &str, span: &OperationTimes, overrides: &Overrides) -> Option<(Call, Status)> {
     let kind = call::kind_of(text).ok()?;
     let mut words = Words::new(text);
     for _ in 0..MAX_TOKENS {
@@ -288,7 +292,9 @@ fn read_call_with_status(text: &str, span: &Span, overrides: &Overrides) -> Opti
         let word = rest.split(" #").next().unwrap_or_default().trim();
 
         // In `get x leader not found`, the read has no value `leader` that the status could follow.
-        let Some(outcome) = overrides.outcome(word, kind).or_else(|| Outcome::named(word)) else { continue };
+        let Some(outcome) = overrides.outcome(word, kind).or_else(|| Outcome::from_result_text(word)) else {
+            continue;
+        };
         if outcome == Outcome::NotFound && has_read_a_value(operation) {
             return None;
         }
@@ -334,7 +340,7 @@ pub(super) fn initial_pairs(text: &str) -> Parsed<'_, Vec<InitialValue>> {
     // A value without a key is for all keys, so it must be the only one.
     let has_stray_word = values.len() > 1 && values.iter().any(|value| value.key.is_none());
     if values.is_empty() || !waiting_keys.is_empty() || has_stray_word {
-        return Err(Problem { key: "linearizable.initial", at: text.trim() });
+        return Err(Problem { message_key: "linearizable.initial", source: text.trim() });
     }
     Ok(values)
 }

@@ -4,8 +4,8 @@
 //! It compares each cell with the finished operation, so it need not know how that was put together.
 
 use super::call::{Call, SUCCESS, cas_result};
-use super::columns::Column;
-use super::entry::{Evidence, UnusedCell};
+use super::columns::CellRole;
+use super::entry::{OperationNotes, UnusedCell};
 use super::outcome::{Outcome, truth};
 use super::record::{Cell, Record};
 use super::words::{is_one_of, value_of};
@@ -16,7 +16,7 @@ const DEFAULTS: [&str; 3] = ["0", "false", "?"];
 
 impl Record<'_, '_> {
     /// The cells that an answered call leaves unused.
-    pub(super) fn unused_cells(&self, call: &Call, evidence: &Evidence) -> Vec<UnusedCell> {
+    pub(super) fn unused_cells(&self, call: &Call, evidence: &OperationNotes) -> Vec<UnusedCell> {
         // Without headings to go by, a cell too many is an error.
         if self.is_positional {
             return Vec::new();
@@ -28,50 +28,51 @@ impl Record<'_, '_> {
     }
 }
 
-impl Evidence {
+impl OperationNotes {
     /// Whether a cell was read as a status, or is tried as what a read has returned.
     fn has_read(&self, cell: &Cell<'_, '_>) -> bool {
         let is_status = self.statuses.iter().any(|status| status.column.as_deref() == Some(cell.heading));
-        is_status || (cell.column != Some(Column::Expected) && self.read_from.contains(&cell.position))
+        is_status
+            || (cell.role != Some(CellRole::Expected) && self.read_result_cells.contains(&cell.position))
     }
 }
 
 /// Whether a cell says no more than the call does.
 fn is_used(cell: &Cell<'_, '_>, call: &Call) -> bool {
-    let word = &*cell.content.word;
+    let word = &*cell.content.text;
     let is_default = || is_one_of(word, &DEFAULTS);
     let is_value = || holds_value(cell, &call.action);
     // Beside a missing key, a store may send a message in place of the value.
     let is_not_found =
-        || call.action == Action::Read(None) && Outcome::named(word) == Some(Outcome::NotFound);
+        || call.action == Action::Read(None) && Outcome::from_result_text(word) == Some(Outcome::NotFound);
 
-    match cell.column {
-        Some(Column::Expected | Column::Value | Column::New) => {
+    match cell.role {
+        Some(CellRole::Expected | CellRole::Value | CellRole::WrittenValue) => {
             is_value() || is_default() || cell.text() == call.key || is_not_found()
         }
-        Some(Column::Read) => {
+        Some(CellRole::ReadValue) => {
             let is_acknowledgment = is_one_of(word, &SUCCESS) && truth(word).is_none();
             is_value() || is_default() || is_acknowledgment || is_not_found() || holds_result(word, call)
         }
-        Some(Column::Result) => {
+        Some(CellRole::Result) => {
             is_value() || is_one_of(word, &SUCCESS) || is_not_found() || holds_result(word, call)
         }
-        Some(Column::Found | Column::Swapped) => is_default(),
+        Some(CellRole::KeyFound | CellRole::CasSucceeded) => is_default(),
         _ => true,
     }
 }
 
 /// Whether a cell has one of the values of an action. A store may echo the value that it has written.
 fn holds_value(cell: &Cell<'_, '_>, action: &Action) -> bool {
-    let value = value_of(&cell.content.word);
-    match (action, cell.column) {
+    let value = value_of(&cell.content.text);
+    match (action, cell.role) {
         // The first would make a write conditional, and the second is the value that the key had instead.
-        (Action::Write(_) | Action::Append(_), Some(Column::Expected))
-        | (Action::Cas { succeeded: false, .. }, Some(Column::Read | Column::Result)) => false,
+        (Action::Write(_) | Action::Append(_), Some(CellRole::Expected))
+        | (Action::Cas { succeeded: false, .. }, Some(CellRole::ReadValue | CellRole::Result)) => false,
         (Action::Read(own) | Action::Write(own), _) => value == *own,
         (Action::Append(text), _) => value.as_ref() == Some(text),
         (Action::Cas { expected, new, .. }, _) => value == *expected || value == *new,
-        (Action::OpenRead(_), _) => is_one_of(&cell.content.word, &["?"]),
+        (Action::OpenRead(_), _) => is_one_of(&cell.content.text, &["?"]),
         (Action::Transaction(_), _) => false,
     }
 }

@@ -146,9 +146,9 @@ impl<'a> Words<'a> {
         self.take(word_length)
     }
 
-    /// Returns the next word, or the error `key` if there is none.
-    pub(super) fn require(&mut self, key: &'static str) -> Parsed<'a, &'a str> {
-        self.next()?.ok_or(Problem { key, at: self.rest })
+    /// Returns the next word, or the error `message_key` if there is none.
+    pub(super) fn require(&mut self, message_key: &'static str) -> Parsed<'a, &'a str> {
+        self.next()?.ok_or(Problem { message_key, source: self.rest })
     }
 
     /// Returns the next parenthesis or word. Connectors separate words too, and are skipped.

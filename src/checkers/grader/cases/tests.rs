@@ -7,7 +7,7 @@
 //! `UPDATE_GOLDENFILES=1 MUTANT_STEPS=100000 cargo test-full --lib mutants` renews the lists with a longer search.
 
 use crate::checkers::grader::levels::{self, TestSuite};
-use crate::checkers::grader::subject::ServerUnderTest;
+use crate::checkers::grader::server_under_test::ServerUnderTest;
 use crate::checkers::grader::tests::{AllCases, PROVIDED, PythonServer, has_python};
 use crate::checkers::grader::{cluster, runner};
 use crate::experiments::what_if::Budget;
@@ -39,7 +39,7 @@ struct Mutation {
 
 impl Mutation {
     fn new(name: &str, solved: &str) -> Mutation {
-        let suite = levels::of(name).unwrap();
+        let suite = levels::suite_for(name).unwrap();
         let template = std::fs::read_to_string(path(&format!("assets/templates/server/{name}.py"))).unwrap();
         let mut mutation = Mutation { suite, template, all: AllCases::new(suite), solved: Vec::new() };
         assert!(!mutation.fails_a_level(solved));
@@ -66,7 +66,7 @@ impl Mutation {
                 continue;
             }
             let subject = subject.get_or_insert_with(|| ServerUnderTest::new(&start));
-            if runner::run(self.suite, &self.all.cases[index..=index], subject).wrong.is_some() {
+            if runner::run(self.suite, &self.all.cases[index..=index], subject).smallest_failure.is_some() {
                 return true;
             }
         }
@@ -75,8 +75,9 @@ impl Mutation {
 
     fn is_harmful(&self, handlers: &str, steps: u64) -> bool {
         let budget = Budget { steps, ..Budget::default() };
-        let report = cluster::test(self.suite.protocol, self.start(handlers), budget, |_| true).unwrap();
-        cluster::failure(&report).is_some() || report.error.is_some()
+        let report =
+            cluster::search_for_failure(self.suite.protocol, self.start(handlers), budget, |_| true).unwrap();
+        cluster::server_failure(&report).is_some() || report.error.is_some()
     }
 }
 

@@ -12,19 +12,22 @@ pub(super) static SUITE: TestSuite = TestSuite {
     protocol: "paxos",
     levels: &[
         // The acceptor.
-        Level { name: "promise", includes: |case| case.about == "prepare" },
-        Level { name: "accept", includes: |case| case.about == "propose" },
+        Level { name: "promise", covers_step: |case| case.event_kind == "prepare" },
+        Level { name: "accept", covers_step: |case| case.event_kind == "propose" },
         // The proposer.
-        Level { name: "ask", includes: |case| case.about == "request" || case.about == "retry" },
-        Level { name: "choose", includes: |case| case.about == "promise" },
-        Level { name: "count", includes: |case| case.about == "accepted" || case.about == "decide" },
+        Level { name: "ask", covers_step: |case| case.event_kind == "request" || case.event_kind == "retry" },
+        Level { name: "choose", covers_step: |case| case.event_kind == "promise" },
+        Level {
+            name: "count",
+            covers_step: |case| case.event_kind == "accepted" || case.event_kind == "decide",
+        },
     ],
     // Situations that random runs may miss.
     scripted_runs: &[
         include_str!("../../../../assets/grader/paxos-again.synod"),
         include_str!("../../../../assets/grader/paxos-even.synod"),
     ],
-    check_postponed: asks_every_acceptor_in_time,
+    postponed_work_check: asks_every_acceptor_in_time,
 };
 
 /// A proposer may send Prepare to a bare majority, but its retries must reach the others, since any node may be down.

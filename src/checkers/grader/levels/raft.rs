@@ -32,33 +32,42 @@ pub(super) static SUITE: TestSuite = TestSuite {
     protocol: "raft",
     levels: &[
         // The follower.
-        Level { name: "votes", includes: |case| case.about == "vote" && !logs_matter(case) },
-        Level { name: "newer-log", includes: |case| case.about == "vote" && logs_matter(case) },
+        Level { name: "votes", covers_step: |case| case.event_kind == "vote" && !logs_matter(case) },
+        Level { name: "newer-log", covers_step: |case| case.event_kind == "vote" && logs_matter(case) },
         Level {
             name: "entries",
-            includes: |case| {
-                case.about == "append" && !tests_follower_commit(case) && !case.follows(CONFLICT_RULES)
+            covers_step: |case| {
+                case.event_kind == "append" && !tests_follower_commit(case) && !case.follows(CONFLICT_RULES)
             },
         },
         Level {
             name: "conflict",
-            includes: |case| {
-                case.about == "append" && !tests_follower_commit(case) && case.follows(CONFLICT_RULES)
+            covers_step: |case| {
+                case.event_kind == "append" && !tests_follower_commit(case) && case.follows(CONFLICT_RULES)
             },
         },
-        Level { name: "follow", includes: |case| case.about == "append" && tests_follower_commit(case) },
+        Level {
+            name: "follow",
+            covers_step: |case| case.event_kind == "append" && tests_follower_commit(case),
+        },
         // The candidate.
-        Level { name: "election", includes: |case| case.about == "election" || case.about == "vote-reply" },
+        Level {
+            name: "election",
+            covers_step: |case| case.event_kind == "election" || case.event_kind == "vote-reply",
+        },
         // The leader.
-        Level { name: "heartbeat", includes: |case| case.about == "heartbeat" },
-        Level { name: "requests", includes: |case| case.about == "request" },
+        Level { name: "heartbeat", covers_step: |case| case.event_kind == "heartbeat" },
+        Level { name: "requests", covers_step: |case| case.event_kind == "request" },
         Level {
             name: "answers",
-            includes: |case| case.about == "append-reply" && !case.follows(COMMIT_RULES),
+            covers_step: |case| case.event_kind == "append-reply" && !case.follows(COMMIT_RULES),
         },
-        Level { name: "commit", includes: |case| case.about == "append-reply" && case.follows(COMMIT_RULES) },
+        Level {
+            name: "commit",
+            covers_step: |case| case.event_kind == "append-reply" && case.follows(COMMIT_RULES),
+        },
         // Every role.
-        Level { name: "late", includes: |case| case.follows(LATE_RULES) },
+        Level { name: "late", covers_step: |case| case.follows(LATE_RULES) },
     ],
     // Situations that random runs may miss.
     scripted_runs: &[
@@ -74,7 +83,7 @@ pub(super) static SUITE: TestSuite = TestSuite {
         include_str!("../../../../assets/grader/raft-last-differs.synod"),
         include_str!("../../../../assets/grader/raft-late-vote.synod"),
     ],
-    check_postponed: catches_up_by_next_timeout,
+    postponed_work_check: catches_up_by_next_timeout,
 };
 
 /// The specification lets a node lead or commit late, but it must do so by its next timeout. `step` is the
@@ -87,7 +96,7 @@ fn catches_up_by_next_timeout(sim: &mut dyn Simulation, step: &Step, expected: &
     let postponed_leading = after.role == Role::Candidate && expected.role == Role::Leader;
     if postponed_leading && after_timeout(sim, after.id, &ELECTION)?.role != Role::Leader {
         let breach = Breach::new(&MAJORITY, "try.step.never-leads").with("votes", after.votes_granted);
-        return Some(breach.stalling().reason(after.id, None));
+        return Some(breach.marked_as_undone_work().into_reason(after.id, None));
     }
 
     // Committing only some of the entries counts as progress.
@@ -96,7 +105,7 @@ fn catches_up_by_next_timeout(sim: &mut dyn Simulation, step: &Step, expected: &
     if postponed_commit && after_timeout(sim, after.id, &HEARTBEAT)?.commit_index == after.commit_index {
         let breach = Breach::new(&COMMIT, "try.step.never-commits")
             .comparing(after.commit_index, expected.commit_index);
-        return Some(breach.stalling().reason(after.id, None));
+        return Some(breach.marked_as_undone_work().into_reason(after.id, None));
     }
     None
 }

@@ -3,7 +3,7 @@
 use crate::catalog::{Replay, TraceReader};
 use crate::checkers::grader::cases::{self, TestCase};
 use crate::checkers::grader::recording::RecordingProgram;
-use crate::checkers::grader::subject::ServerUnderTest;
+use crate::checkers::grader::server_under_test::ServerUnderTest;
 use crate::checkers::grader::tests::{
     AllCases, CORRECT_RAFTS, PythonServer, WRONG_RAFTS, fixture, has_python,
 };
@@ -67,13 +67,14 @@ fn handled(case: &TestCase, variant: &str, subject: &ServerUnderTest<'_>) -> Opt
     let request: Value = serde_json::from_str(&case.request).unwrap();
     let mut added = None;
     if WITH_EXTRA_FIELDS.contains(&variant) && request["kind"] == "deliver" {
-        let extra = extra_fields::of(&case.situation, &request, subject).filter(|extra| extra.is_exact)?;
+        let extra = extra_fields::of(&case.situation, &request, subject)
+            .filter(|extra| extra.fit_reference_message)?;
         added = Some(Value::Object(extra.fields).to_string().into());
     }
 
     let recorder = Arc::new(RecordingProgram::for_case(subject.program.clone(), &case.request, added));
     let (step, _) = case.situation.play(Some(recorder))?;
-    let has_no_response = cases::violation(&step).is_some_and(cases::is_failure);
+    let has_no_response = cases::broken_rule(&step).is_some_and(cases::lacks_valid_response);
     if has_no_response { None } else { Some(step) }
 }
 
@@ -83,7 +84,7 @@ fn heavy_try_and_judge_agree_on_every_step() {
     if !has_python() {
         return;
     }
-    let all = AllCases::new(levels::of("raft").unwrap());
+    let all = AllCases::new(levels::suite_for("raft").unwrap());
     let source = fixture("raft");
     let correct = CORRECT_RAFTS.split_whitespace().map(|name| format!("right-{name}"));
     let wrong = WRONG_RAFTS.iter().flat_map(|names| names.split_whitespace()).map(String::from);
@@ -101,7 +102,7 @@ fn heavy_try_and_judge_agree_on_every_step() {
             }
             let Some(step) = handled(case, &variant, &subject) else { continue };
 
-            let tried = finding(cases::violation(&step).filter(|reason| is_in_trace(reason, &variant)));
+            let tried = finding(cases::broken_rule(&step).filter(|reason| is_in_trace(reason, &variant)));
             let judged = judged(case, &step);
             rules.extend(tried.map(|(rule, _)| rule));
             if tried != judged {

@@ -11,27 +11,27 @@ pub(super) static SUITE: TestSuite = TestSuite {
     protocol: "two-phase-commit",
     levels: &[
         // The participant.
-        Level { name: "prepare", includes: |case| case.about == "prepare" },
-        Level { name: "outcome", includes: |case| ["commit", "abort"].contains(&case.about) },
-        Level { name: "doubt", includes: is_inquiry_timeout },
+        Level { name: "prepare", covers_step: |case| case.event_kind == "prepare" },
+        Level { name: "outcome", covers_step: |case| ["commit", "abort"].contains(&case.event_kind) },
+        Level { name: "doubt", covers_step: is_inquiry_timeout },
         // The coordinator. Its timer for the votes is called `patience`.
-        Level { name: "begin", includes: |case| case.about == "request" },
-        Level { name: "decide", includes: |case| ["yes", "no"].contains(&case.about) },
-        Level { name: "silence", includes: |case| is_vote_timeout(case) || is_inquiry(case) },
+        Level { name: "begin", covers_step: |case| case.event_kind == "request" },
+        Level { name: "decide", covers_step: |case| ["yes", "no"].contains(&case.event_kind) },
+        Level { name: "silence", covers_step: |case| is_vote_timeout(case) || is_inquiry(case) },
     ],
     scripted_runs: &[],
     // No level checks work that a server leaves for later.
-    check_postponed: |_, _, _| None,
+    postponed_work_check: |_, _, _| None,
 };
 
 /// Whether a participant in doubt has waited long enough to ask. Its timer has the same name as its message.
 fn is_inquiry_timeout(case: &ObservedStep<'_>) -> bool {
-    case.about == "inquire" && case.step.message.is_none()
+    case.event_kind == "inquire" && case.step.message.is_none()
 }
 
 /// Whether a node is asked for the outcome of a transaction.
 fn is_inquiry(case: &ObservedStep<'_>) -> bool {
-    case.about == "inquire" && case.step.message.is_some()
+    case.event_kind == "inquire" && case.step.message.is_some()
 }
 
 /// Whether the coordinator stops waiting for the votes on its only open transaction. With several transactions, the
@@ -39,5 +39,5 @@ fn is_inquiry(case: &ObservedStep<'_>) -> bool {
 fn is_vote_timeout(case: &ObservedStep<'_>) -> bool {
     let coordinator = case.before.node(NodeId::FIRST);
     let open_transactions = coordinator.field(fields::OPEN.name).map_or(0, |open| open.length());
-    case.about == "patience" && open_transactions == 1
+    case.event_kind == "patience" && open_transactions == 1
 }

@@ -50,7 +50,7 @@ impl Judgement {
 
         let rule = step.broken_rule().map(|reason| reason.rule);
         json!({
-            "node": self.recording.names[step.culprit().index()],
+            "node": self.recording.node_names[step.culprit().index()],
             "rule": rule.map(|rule| rule.name),
             "section": rule.map(|rule| rule.citation),
             "event": self.describe_event(step, catalog),
@@ -61,9 +61,10 @@ impl Judgement {
     }
 
     fn finding_json(&self, finding: &Finding, catalog: &MessageCatalog) -> Value {
-        let since = if finding.is_stuck() { self.located(finding.since, json!({})) } else { Value::Null };
+        let since =
+            if finding.is_stuck() { self.located(finding.stuck_since_step, json!({})) } else { Value::Null };
         json!({
-            "node": self.recording.names[finding.node.index()],
+            "node": self.recording.node_names[finding.node.index()],
             "rule": finding.rule.name,
             "section": finding.rule.citation,
             "says": self.describe_finding(finding, catalog),
@@ -94,18 +95,18 @@ impl Judgement {
             self.inconclusive_steps().iter().map(|step| self.inconclusive_json(step, catalog)).collect();
 
         let mut notes = self.doubt_lines(catalog);
-        notes.extend(self.describe_missing_call(catalog));
+        notes.extend(self.describe_missing_adapter_call(catalog));
         notes.extend(self.describe_notes(catalog));
         if self.may_lack_line() {
             notes.push(catalog.fill("judge.try-strict", &[]));
         }
 
-        let outcome = self.outcome();
+        let outcome = self.verdict();
         let mut report = json!({
             "right": outcome <= VerdictKind::PartlyChecked,
             "verdict": outcome.name(),
             "severity": self.severity().map(Severity::name),
-            "steps": self.recording.lines(),
+            "steps": self.recording.step_line_count(),
             "broken": violations,
             "found": findings,
             "missing": inconclusive,
@@ -124,7 +125,7 @@ impl Judgement {
     }
 
     fn inconclusive_json(&self, step: &IrregularStep, catalog: &MessageCatalog) -> Value {
-        let node = &self.recording.names[step.culprit().index()];
+        let node = &self.recording.node_names[step.culprit().index()];
         let rule = step.broken_rule().map(|reason| reason.rule.name);
         let event = self.describe_event(step, catalog);
         let mut texts = vec![self.describe_missing_line(step, catalog)];

@@ -5,24 +5,24 @@
 //! But some faulty traces look like correct ones whose files were given newest first, or whose clock has stepped back.
 //! So a verdict that rests on an [`AssumedOrder`] of a node's own lines is withheld, and the run is inconclusive.
 
-use super::{JudgeError, JudgeOptions, Judgement, Purpose, VerdictKind, judge_runs, worst_of};
+use super::{JudgeError, JudgeOptions, Judgement, Purpose, VerdictKind, index_of_worst, judge_runs};
+use crate::checkers::judge::clock_alignment::ClockAlignment;
 use crate::checkers::judge::file::LineOrder;
-use crate::checkers::judge::input::Input;
-use crate::checkers::judge::placement::ClockAlignment;
+use crate::checkers::judge::input::TraceFiles;
 use crate::conformance::AssumedOrder;
 
 /// The runs of one reading. Several files always hold a single run.
 pub(super) type Judged = Result<Vec<Judgement>, JudgeError>;
 
 /// Checks all runs of a trace.
-pub(super) fn choose(mut input: Input, options: &JudgeOptions) -> Judged {
+pub(super) fn choose(mut input: TraceFiles, options: &JudgeOptions) -> Judged {
     let mut runs = with_best_placement(&mut input, options)?;
 
     // A harness's file has no place in the given order. At equal times, it logs a crash after the node's last line.
     if let [run] = &runs[..]
         && !run.is_right()
         && input.can_reread()
-        && let Some(mut reordered) = input.with_last(&run.recording.harness_files())
+        && let Some(mut reordered) = input.with_files_moved_last(&run.recording.harness_files())
         && let other = with_best_placement(&mut reordered, options)
         && passes(&other)
     {
@@ -50,8 +50,8 @@ pub(super) fn choose(mut input: Input, options: &JudgeOptions) -> Judged {
 
     // A shell lists `raft.log` before the older `raft.log.1`.
     if let [run] = &mut runs[..]
-        && run.outcome().is_failure()
-        && let Some(change) = run.recording.unproven_change_of_file()
+        && run.verdict().is_failure()
+        && let Some(change) = run.recording.unproven_file_order()
         && passes(&with_best_placement(&mut input.reversed(), options))
     {
         run.assumed_order = Some(change);
@@ -61,13 +61,13 @@ pub(super) fn choose(mut input: Input, options: &JudgeOptions) -> Judged {
 
 /// Where the reading of a run departs from what the trace says about the order of a node's lines.
 fn assumed_order(run: &Judgement) -> Option<AssumedOrder> {
-    if run.outcome() == VerdictKind::Unchecked {
+    if run.verdict() == VerdictKind::Unchecked {
         return None;
     }
 
     let reordering = run.recording.unproven_reordering();
-    if run.outcome().is_failure() {
-        reordering.or_else(|| run.recording.change_of_file_against_times())
+    if run.verdict().is_failure() {
+        reordering.or_else(|| run.recording.file_change_back_in_time())
     } else {
         reordering
     }
@@ -81,24 +81,25 @@ fn settle_order(run: &mut Judgement, as_given: Judgement, purpose: Purpose) {
     }
 
     // What looks like a pause may be a file that was placed in the wrong day or hour.
-    let is_merged_reliably = !as_given.recording.has_assumed_pause || as_given.recording.is_concatenation();
-    let (assumed, given) = (run.outcome_as_read(), as_given.outcome());
+    let is_merged_reliably =
+        !as_given.recording.reads_clock_jump_as_pause || as_given.recording.are_files_sequential();
+    let (assumed, given) = (run.outcome_as_read(), as_given.verdict());
     let both_fail = assumed.is_failure() && given.is_failure();
     let both_pass = assumed.max(given) <= VerdictKind::PartlyChecked;
     if both_pass || (assumed == given && run.rule_as_read() == as_given.rule()) {
         run.assumed_order = None;
-    } else if as_given.is_right() && !as_given.recording.contradicts_dates() {
+    } else if as_given.is_right() && !as_given.recording.file_order_contradicts_dates() {
         *run = as_given;
     } else if both_fail && purpose == Purpose::Report && is_merged_reliably {
         // The assumed order blames another step.
-        *run = Judgement { is_replayed: false, ..as_given };
+        *run = Judgement { has_same_order_as_lab: false, ..as_given };
     }
 }
 
 /// Checks a trace with the first placement, or with the second if only that passes.
-fn with_best_placement(input: &mut Input, options: &JudgeOptions) -> Judged {
+fn with_best_placement(input: &mut TraceFiles, options: &JudgeOptions) -> Judged {
     let shortest = with_placement(input, ClockAlignment::ShortestRun, options);
-    if passes(&shortest) || !input.has_two_placements() {
+    if passes(&shortest) || !input.has_two_clock_alignments() {
         return shortest;
     }
 
@@ -110,7 +111,7 @@ fn with_best_placement(input: &mut Input, options: &JudgeOptions) -> Judged {
 ///
 /// If merging the files by their terms gives a milder verdict, that counts, and so does a pass with the lines sorted by
 /// time.
-fn with_placement(input: &mut Input, placement: ClockAlignment, options: &JudgeOptions) -> Judged {
+fn with_placement(input: &mut TraceFiles, placement: ClockAlignment, options: &JudgeOptions) -> Judged {
     if !input.can_reread() {
         return judge_once(input, placement, LineOrder::ByTerm, options);
     }
@@ -118,7 +119,7 @@ fn with_placement(input: &mut Input, placement: ClockAlignment, options: &JudgeO
     let mut runs = judge_once(input, placement, LineOrder::AsWritten, options)?;
     if input.has_several_files() && !runs.iter().all(Judgement::is_right) {
         let by_term = judge_once(input, placement, LineOrder::ByTerm, options)?;
-        if by_term[worst_of(&by_term)].rank() < runs[worst_of(&runs)].rank() {
+        if by_term[index_of_worst(&by_term)].rank() < runs[index_of_worst(&runs)].rank() {
             runs = by_term;
         }
     }
@@ -134,7 +135,7 @@ fn with_placement(input: &mut Input, placement: ClockAlignment, options: &JudgeO
 }
 
 fn judge_once(
-    input: &mut Input,
+    input: &mut TraceFiles,
     placement: ClockAlignment,
     order: LineOrder,
     options: &JudgeOptions,

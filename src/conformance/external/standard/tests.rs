@@ -1,6 +1,6 @@
 //! The fast reader agrees with the general one, on standard responses and on every small change to them.
 
-use super::super::{Cause, RAFT_SERVER, Response};
+use super::super::{RAFT_SERVER, Response, StepInput};
 use crate::model::{Entry, NodeId, NodeSet};
 use crate::protocol::Message;
 use crate::protocol::external::extra_fields;
@@ -74,7 +74,8 @@ fn both_readers_agree() {
     }
     before.disk.voted_for = NodeId::new(3);
     let request = json!({"me": "n1", "nodes": ["n1", "n2", "n3"], "state": RAFT_SERVER.state_of(&before)});
-    let read = |response: &Value| super::read(&response.to_string(), &before, Cause::Other, NodeSet::full(3));
+    let read =
+        |response: &Value| super::read(&response.to_string(), &before, StepInput::Other, NodeSet::full(3));
     assert!(read(&standard_response()).is_some());
 
     let mut compared = 0;
@@ -82,7 +83,9 @@ fn both_readers_agree() {
         let Some(fast) = read(&response) else { continue };
         let general = RAFT_SERVER.parse_standardized(&request, &response.to_string()).unwrap().unwrap();
         let slow = Response::read(&request, &general).unwrap();
-        let disk = |read: &Response| read.disk.as_ref().map(|disk| (disk.term, disk.vote, disk.log.clone()));
+        let disk = |read: &Response| {
+            read.persisted_state.as_ref().map(|disk| (disk.term, disk.vote, disk.log.clone()))
+        };
         assert_eq!(
             (&fast.state, &fast.sent, disk(&fast), fast.handles_restart),
             (&slow.state, &slow.sent, disk(&slow), slow.handles_restart),

@@ -3,8 +3,8 @@
 //! The lanes are at the top, with the results to their right. Below them are the logs, if any, and the legend. The rows
 //! move together as far as that helps the drawing to fit a slide.
 
-use super::{FigureRow, PhaseFigure, Shapes, Subject};
-use crate::diagram::export::canvas::{self, Anchor, Canvas, Point, SOLID, text_width};
+use super::{FigureRow, LabelTarget, PhaseFigure, Shapes};
+use crate::diagram::export::canvas::{self, Anchor, Canvas, Point, SOLID_LINE, text_width};
 use crate::diagram::logs::LogFigure;
 use crate::diagram::sequence::NodeEvent;
 use crate::diagram::sequence::lanes::Symbol;
@@ -63,10 +63,10 @@ impl PhaseFigure {
         let mut canvas = Canvas::new(layout.size, catalog.get("sequence.title"), catalog);
 
         let result = catalog.get("sequence.result");
-        canvas.text((results_start, HEADER_HEIGHT / 2.0), Anchor::Start, result, canvas::DIM);
+        canvas.text((results_start, HEADER_HEIGHT / 2.0), Anchor::Start, result, canvas::DIM_COLOR);
         for (node, heading) in NodeId::all(headings.len() as u8).zip(&headings) {
             let is_down: Vec<bool> = self.rows.iter().map(|row| row.down.contains(node)).collect();
-            draw_lane(&mut canvas, grid.lane(node.index()), heading, &is_down, row_height);
+            draw_lane(&mut canvas, grid.lane_x(node.index()), heading, &is_down, row_height);
         }
 
         let row_middle = |top: f32, index: usize| top + row_height * (index as f32 + 0.5);
@@ -80,7 +80,7 @@ impl PhaseFigure {
         if let Some(logs) = &self.logs {
             let (width, height) = layout.size;
             let top = foot - FOOT_MARGIN / 2.0;
-            canvas.rectangle((0.0, top), (width, height - top), canvas::STRIPE, "none");
+            canvas.rectangle((0.0, top), (width, height - top), canvas::STRIPE_COLOR, "none");
             logs.draw_table(&mut canvas, (MARGIN, foot), row_height);
         }
         for entry in &layout.legend.entries {
@@ -92,28 +92,28 @@ impl PhaseFigure {
     /// The text in the box above each lane.
     fn headings(&self) -> Vec<String> {
         if self.roles.is_empty() {
-            return self.names.clone();
+            return self.lane_names.clone();
         }
-        self.names.iter().zip(&self.roles).map(|(name, role)| format!("{name} {role}")).collect()
+        self.lane_names.iter().zip(&self.roles).map(|(name, role)| format!("{name} {role}")).collect()
     }
 }
 
 impl<'a> Layout<'a> {
     fn new(figure: &'a PhaseFigure, headings: &[String], catalog: &'a MessageCatalog) -> Layout<'a> {
         let box_width = headings.iter().map(|heading| text_width(heading) + 2.0 * MARGIN).fold(0.0, f32::max);
-        let has_walls = figure.rows.iter().any(|row| !row.shapes.walls.is_empty());
+        let has_walls = figure.rows.iter().any(|row| !row.shapes.partition_wall_columns.is_empty());
         let least_pitch = (box_width + MARGIN).max(if has_walls { WALLED_PITCH } else { 0.0 });
-        let mut grid = Grid::new(headings.len(), figure.pitch, least_pitch);
+        let mut grid = Grid::new(headings.len(), figure.columns_per_lane, least_pitch);
         let place_labels =
             |grid: Grid| figure.rows.iter().map(|row| grid.place_label(&row.shapes)).collect::<Vec<_>>();
 
         // Labels may reach beyond the outer lanes.
         let overhang = (box_width / 2.0).max(3.0 * MARK_WIDTH);
-        let mut extent = grid.lane(0) - overhang..grid.lane(headings.len() - 1) + overhang;
+        let mut extent = grid.lane_x(0) - overhang..grid.lane_x(headings.len() - 1) + overhang;
         for label in place_labels(grid).iter().flatten() {
-            extent = extent.start.min(label.extent.start)..extent.end.max(label.extent.end);
+            extent = extent.start.min(label.x_range.start)..extent.end.max(label.x_range.end);
         }
-        grid.first_lane += MARGIN - extent.start;
+        grid.first_lane_x += MARGIN - extent.start;
         let results_start = extent.end - extent.start + 2.0 * MARGIN;
 
         let results =
@@ -137,18 +137,23 @@ impl<'a> Layout<'a> {
     fn draw_row(&self, canvas: &mut Canvas, shapes: &Shapes, label: Option<&PlacedLabel<'_>>, y: f32) {
         let grid = self.grid;
         let top = y - self.row_height / 2.0;
-        for wall in &shapes.walls {
-            canvas.rectangle((grid.x(*wall) - 1.0, top), (2.0, self.row_height), canvas::BAD, canvas::BAD);
+        for wall in &shapes.partition_wall_columns {
+            canvas.rectangle(
+                (grid.column_x(*wall) - 1.0, top),
+                (2.0, self.row_height),
+                canvas::BAD_COLOR,
+                canvas::BAD_COLOR,
+            );
         }
 
-        if shapes.subject == Subject::Cluster {
-            canvas.line(&[(MARGIN, y), (self.results_start - MARGIN, y)], canvas::DIM, DASHED);
-            if let Some(PlacedLabel { extent, lift, .. }) = label {
-                let size = (extent.end - extent.start + 2.0 * LABEL_GAP, BOX_HEIGHT);
+        if shapes.label_target == LabelTarget::Cluster {
+            canvas.line(&[(MARGIN, y), (self.results_start - MARGIN, y)], canvas::DIM_COLOR, DASHED);
+            if let Some(PlacedLabel { x_range, height_above_row, .. }) = label {
+                let size = (x_range.end - x_range.start + 2.0 * LABEL_GAP, BOX_HEIGHT);
                 canvas.rectangle(
-                    (extent.start - LABEL_GAP, y - lift - BOX_HEIGHT / 2.0),
+                    (x_range.start - LABEL_GAP, y - height_above_row - BOX_HEIGHT / 2.0),
                     size,
-                    canvas::PAPER,
+                    canvas::BACKGROUND_COLOR,
                     "none",
                 );
             }
@@ -156,16 +161,21 @@ impl<'a> Layout<'a> {
 
         // The label comes first, because its outline must not cover an arrow or a symbol.
         if let Some(label) = label {
-            canvas.label((label.x(), y - label.lift), label.anchor, label.text, shapes.ink);
+            canvas.outlined_text(
+                (label.x(), y - label.height_above_row),
+                label.anchor,
+                label.text,
+                shapes.color,
+            );
         }
-        if let Subject::Arrows { left, right, .. } = shapes.subject {
-            canvas.line(&[(grid.x(left), y), (grid.x(right), y)], shapes.ink, SOLID);
+        if let LabelTarget::Arrows { left, right, .. } = shapes.label_target {
+            canvas.line(&[(grid.column_x(left), y), (grid.column_x(right), y)], shapes.color, SOLID_LINE);
         }
         for (&column, &symbol) in &shapes.symbols {
             // Unlike in a cell, two arrowheads can meet on a lane.
-            let is_head = matches!(symbol, Symbol::Left | Symbol::Right);
-            let x = if is_head { grid.nearest_line(column) } else { grid.x(column) };
-            draw_symbol(canvas, (x, y), symbol, shapes.ink);
+            let is_head = matches!(symbol, Symbol::ArrowheadLeft | Symbol::ArrowheadRight);
+            let x = if is_head { grid.nearest_lane_or_wall_x(column) } else { grid.column_x(column) };
+            draw_symbol(canvas, (x, y), symbol, shapes.color);
         }
     }
 }
@@ -223,9 +233,9 @@ impl LegendEntry<'_> {
 
     fn draw(&self, canvas: &mut Canvas, y: f32) {
         if let Some(symbol) = self.symbol {
-            draw_symbol(canvas, (self.x + MARK_WIDTH / 2.0, y), symbol, canvas::DIM);
+            draw_symbol(canvas, (self.x + MARK_WIDTH / 2.0, y), symbol, canvas::DIM_COLOR);
         }
-        canvas.text((self.x + self.indent(), y), Anchor::Start, self.text, canvas::DIM);
+        canvas.text((self.x + self.indent(), y), Anchor::Start, self.text, canvas::DIM_COLOR);
     }
 }
 
@@ -235,7 +245,7 @@ fn tag_width(row: &FigureRow, catalog: &MessageCatalog) -> f32 {
 }
 
 fn result_text(row: &FigureRow, catalog: &MessageCatalog) -> String {
-    match &row.earlier_timeouts {
+    match &row.omitted_timeouts_note {
         Some(count) if row.result.is_empty() => count.clone(),
         Some(count) => catalog
             .fill("sequence.and", &[("text", row.result.clone().into()), ("next", count.clone().into())]),
@@ -247,33 +257,33 @@ fn draw_result(canvas: &mut Canvas, (x, y): Point, row: &FigureRow, catalog: &Me
     let indent = tag_width(row, catalog);
     if row.has_bug {
         let width = indent - MARGIN / 2.0;
-        canvas.rectangle((x, y - BOX_HEIGHT / 2.0), (width, BOX_HEIGHT), canvas::BAD, "none");
-        canvas.text((x + width / 2.0, y), Anchor::Middle, catalog.get("trail.bug"), canvas::PAPER);
+        canvas.rectangle((x, y - BOX_HEIGHT / 2.0), (width, BOX_HEIGHT), canvas::BAD_COLOR, "none");
+        canvas.text((x + width / 2.0, y), Anchor::Middle, catalog.get("trail.bug"), canvas::BACKGROUND_COLOR);
     }
     canvas.text((x + indent, y), Anchor::Start, &result_text(row, catalog), tone_color(row.tone));
 }
 
 fn draw_symbol(canvas: &mut Canvas, at @ (x, y): Point, symbol: Symbol, ink: &str) {
     match symbol {
-        Symbol::Sender => canvas.circle(at, 3.5, ink, ink),
-        Symbol::SentEarlier => canvas.circle(at, 4.0, canvas::PAPER, ink),
-        Symbol::Right => canvas.arrowhead((x - 1.0, y), at, ink, ink),
-        Symbol::Left => canvas.arrowhead((x + 1.0, y), at, ink, ink),
+        Symbol::ArrowTail => canvas.circle(at, 3.5, ink, ink),
+        Symbol::TailSentEarlier => canvas.circle(at, 4.0, canvas::BACKGROUND_COLOR, ink),
+        Symbol::ArrowheadRight => canvas.arrowhead((x - 1.0, y), at, ink, ink),
+        Symbol::ArrowheadLeft => canvas.arrowhead((x + 1.0, y), at, ink, ink),
         Symbol::ToSelf => {
-            canvas.circle(at, 5.0, canvas::PAPER, ink);
+            canvas.circle(at, 5.0, canvas::BACKGROUND_COLOR, ink);
             canvas.polygon(&[(x - 3.0, y - 5.0), (x + 2.0, y - 8.0), (x + 2.0, y - 2.0)], ink, ink);
         }
         // The disc sets a refusal apart from a loss.
         Symbol::Refused => {
-            canvas.circle(at, 5.5, canvas::BAD, canvas::BAD);
-            canvas.cross(at, 2.8, canvas::PAPER);
+            canvas.circle(at, 5.5, canvas::BAD_COLOR, canvas::BAD_COLOR);
+            canvas.cross(at, 2.8, canvas::BACKGROUND_COLOR);
         }
-        Symbol::Dropped => canvas.cross(at, 5.0, canvas::BAD),
-        Symbol::Client => draw_node_event(canvas, at, NodeEvent::Client, ink),
+        Symbol::Dropped => canvas.cross(at, 5.0, canvas::BAD_COLOR),
+        Symbol::ClientRequest => draw_node_event(canvas, at, NodeEvent::Client, ink),
         Symbol::Timer => draw_node_event(canvas, at, NodeEvent::Timer, ink),
         Symbol::Crash => draw_node_event(canvas, at, NodeEvent::Crash, ink),
         Symbol::Restart => draw_node_event(canvas, at, NodeEvent::Restart, ink),
-        Symbol::Other => draw_node_event(canvas, at, NodeEvent::Other, ink),
+        Symbol::OtherNodeEvent => draw_node_event(canvas, at, NodeEvent::Other, ink),
         // Walls are drawn whole.
         _ => {}
     }

@@ -133,7 +133,7 @@ pub fn describe_crash(before: &TwoPhaseCommit, after: &TwoPhaseCommit, actions: 
             Record::VotedYes => "what-if.loses-yes",
             Record::Open | Record::VotedNo | Record::Aborted => "what-if.loses-record",
         };
-        let weight = if is_optional { Weight::Choice } else { Weight::Main };
+        let weight = if is_optional { Weight::ImplementationChoice } else { Weight::Main };
         actions.add(weight, UiText::plain(key).with("transaction", transaction));
     }
 

@@ -9,7 +9,7 @@
 //! message that belongs to the current campaign or leadership.
 
 use super::{Episode, RUN_START};
-use crate::experiments::what_if::shape::knowledge;
+use crate::experiments::what_if::shape::log_recency;
 use crate::experiments::what_if::warnings::nodes_lacking_commits;
 use crate::model::{Activity, Event, NodeId};
 use crate::protocol::raft::raft_record;
@@ -20,8 +20,8 @@ use std::cmp::Reverse;
 const MAX_CAMPAIGNS: usize = 3;
 /// The chance that the candidate is a node that lacks something committed, if there is one.
 const LAGGING_CANDIDATE_PERCENT: usize = 40;
-/// The chance that the candidate is a [misled](crate::search::recovery::run::Run::misled_leaders) former leader, if
-/// there is one.
+/// The chance that the candidate is a [misled](crate::search::recovery::run::Run::leaders_with_stale_acks) former
+/// leader, if there is one.
 const MISLED_CANDIDATE_PERCENT: usize = 50;
 /// The chance that a candidate first asks the voters that lack something committed.
 const LAGGING_VOTERS_FIRST_PERCENT: usize = 40;
@@ -112,7 +112,7 @@ impl Episode<'_> {
         if !behind.is_empty() && self.rng.chance(LAGGING_CANDIDATE_PERCENT) {
             candidates = behind;
         }
-        let misled = self.run.misled_leaders();
+        let misled = self.run.leaders_with_stale_acks();
         if !misled.is_empty() && self.rng.chance(MISLED_CANDIDATE_PERCENT) {
             candidates = misled;
         }
@@ -208,7 +208,7 @@ impl Episode<'_> {
             voters.sort_by_key(|voter| Reverse(behind.contains(*voter)));
         }
         if self.rng.chance(IGNORANT_VOTERS_FIRST_PERCENT) {
-            voters.sort_by_cached_key(|voter| knowledge(self.run, *voter));
+            voters.sort_by_cached_key(|voter| log_recency(self.run, *voter));
         }
         voters
     }
@@ -216,8 +216,8 @@ impl Episode<'_> {
     /// The index of the first message that a node sent in the last step in which it sent any.
     fn start_of_last_broadcast(&self, node: NodeId, since: usize) -> Option<usize> {
         let last = *self.find_messages(since, |message| message.from == node).last()?;
-        let cause = self.run.messages[last].cause;
-        self.find_messages(since, |message| message.cause == cause).first().copied()
+        let cause = self.run.messages[last].sending_event_index;
+        self.find_messages(since, |message| message.sending_event_index == cause).first().copied()
     }
 
     /// A leader takes requests, and then replicates to its peers in turn.
@@ -226,7 +226,7 @@ impl Episode<'_> {
             self.send_request(leader).await;
         }
 
-        let is_misled = self.run.misled_leaders().contains(leader);
+        let is_misled = self.run.leaders_with_stale_acks().contains(leader);
         let replay_percent = if is_misled { MISLED_REPLAY_PERCENT } else { REPLAY_PERCENT };
         if self.rng.chance(self.faults.stray_message + replay_percent) {
             self.replay_old_messages(leader).await;

@@ -40,8 +40,8 @@ enum Replayed {
 impl Episode<'_> {
     /// A message in flight on a link, usually the newest. Messages before the index `since` are ignored.
     pub(super) fn message_in_flight(&mut self, from: NodeId, to: NodeId, since: usize) -> Option<usize> {
-        let in_flight =
-            self.find_messages(since, |message| message.is_fresh && message.from == from && message.to == to);
+        let in_flight = self
+            .find_messages(since, |message| message.is_in_flight && message.from == from && message.to == to);
         if in_flight.len() > 1 && self.rng.chance(REORDER_PERCENT) {
             self.rng.pick(&in_flight).copied()
         } else {
@@ -82,7 +82,7 @@ impl Episode<'_> {
         let broadcasts = self.broadcast_causes();
         let Some(&cause) = self.rng.pick(&broadcasts) else { return };
 
-        let messages = self.find_messages(RUN_START, |message| message.cause == cause);
+        let messages = self.find_messages(RUN_START, |message| message.sending_event_index == cause);
         for message in self.rng.shuffled(messages.into_iter()) {
             if self.rng.chance(BROADCAST_ARRIVES_PERCENT) {
                 self.round_trip(message).await;
@@ -95,8 +95,8 @@ impl Episode<'_> {
     fn broadcast_causes(&self) -> Vec<usize> {
         let mut causes = Vec::new();
         for [message, next] in self.run.messages.array_windows() {
-            if message.cause == next.cause {
-                causes.push(message.cause);
+            if message.sending_event_index == next.sending_event_index {
+                causes.push(message.sending_event_index);
             }
         }
         causes
@@ -165,7 +165,7 @@ impl Episode<'_> {
 
     /// Whether a message was sent in response to one from this node.
     fn is_reply_to(&self, node: NodeId, message: usize) -> bool {
-        let cause = &self.run.events[self.run.messages[message].cause];
+        let cause = &self.run.events[self.run.messages[message].sending_event_index];
         let request_id = cause.message();
         self.run.messages.iter().any(|request| Some(request.id) == request_id && request.from == node)
     }

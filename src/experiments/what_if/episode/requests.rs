@@ -6,7 +6,7 @@
 use super::Episode;
 use crate::model::members::MemberList;
 use crate::model::{AdminCommand, Command, Event, NodeId, NodeSet, ReadMode};
-use crate::search::recovery::harm::INCREMENT;
+use crate::search::recovery::harm::INCREMENT_COMMAND;
 use crate::search::recovery::run::{Family, paxos_value};
 
 /// The chance that a client sends the same command as an earlier one.
@@ -72,8 +72,8 @@ impl Episode<'_> {
             (RequestKind::Write, 10),
             (RequestKind::Read, if features.reads { 6 } else { 0 }),
             (RequestKind::Snapshot, if features.snapshots { 6 } else { 0 }),
-            (RequestKind::ChangeMembers, if features.members { 14 } else { 0 }),
-            (RequestKind::TransferLeadership, if features.transfers { 2 } else { 0 }),
+            (RequestKind::ChangeMembers, if features.member_changes { 14 } else { 0 }),
+            (RequestKind::TransferLeadership, if features.leader_transfers { 2 } else { 0 }),
             (RequestKind::Retry, if features.retries { 6 } else { 0 }),
         ])
     }
@@ -87,12 +87,12 @@ impl Episode<'_> {
         // If every write is an increment, the value counts the writes. That exposes a read which misses one, and a retry
         // which is applied twice.
         if self.features.reads || self.features.retries {
-            return INCREMENT.into();
+            return INCREMENT_COMMAND.into();
         }
 
         if self.run.family == Family::TwoPhaseCommit {
             let amount = self.choose(AMOUNTS);
-            return self.run.transfer_command(amount);
+            return self.run.money_transfer_command(amount);
         }
 
         if self.rng.chance(REPEATED_COMMAND_PERCENT)

@@ -8,7 +8,7 @@
 use crate::explain::step::order::Occurrence;
 use crate::explain::step::statement::Detail;
 use crate::explain::step::{
-    Form, Narrator, Rank, Statement, StepContext, StepDescription, Weight, acknowledges_heartbeat,
+    Narrator, Rank, SentenceLength, Statement, StepContext, StepDescription, Weight, acknowledges_heartbeat,
 };
 use crate::model::{Datum, Event};
 use crate::protocol::classify::is_acknowledgment;
@@ -17,13 +17,13 @@ use std::collections::BTreeSet;
 
 /// The net change of consecutive steps, the last of which has led to this scene.
 pub(super) fn net_change(descriptions: &[StepDescription], context: &StepContext<'_>) -> Vec<Statement> {
-    let narrator = Narrator::of(context.cluster.profile());
+    let narrator = Narrator::of(context.cluster_after.profile());
     let mut statements = current_statements(&without_lost_heartbeat_replies(descriptions, context), narrator);
-    (narrator.update)(&mut statements, context);
+    (narrator.revise_outdated)(&mut statements, context);
 
     let series = into_series(statements, descriptions);
     let mut statements = merge(series.into_iter().flat_map(|series| join_series(series, narrator)));
-    (narrator.conclude)(&mut statements, context);
+    (narrator.relate_statements)(&mut statements, context);
     statements
 }
 
@@ -32,7 +32,7 @@ fn without_lost_heartbeat_replies<'a>(
     descriptions: &'a [StepDescription],
     context: &StepContext<'_>,
 ) -> Vec<&'a StepDescription> {
-    let timeline = Timeline::through(context.history, context.previous);
+    let timeline = Timeline::through(context.history, context.moment_before);
     let answers_heartbeat = |description: &StepDescription| {
         description.step.message.as_deref().is_some_and(|message| acknowledges_heartbeat(message, &timeline))
     };
@@ -52,7 +52,7 @@ fn current_statements(descriptions: &[&StepDescription], narrator: &Narrator) ->
     let mut statements: Vec<Statement> = Vec::new();
     let mut counts: Vec<Statement> = Vec::new();
     for statement in descriptions.iter().copied().flat_map(statements_of) {
-        if statement.rule.is_some() && statement.weight >= Weight::Tally {
+        if statement.rule.is_some() && statement.weight >= Weight::Bookkeeping {
             counts.retain(|count| !is_outdated(count, &statement, narrator));
         }
         if is_count(&statement) { counts.push(statement) } else { statements.push(statement) }
@@ -65,13 +65,13 @@ fn current_statements(descriptions: &[&StepDescription], narrator: &Narrator) ->
 
 /// The statements of a step, each with its place in time.
 fn statements_of(description: &StepDescription) -> Vec<Statement> {
-    let chosen = description.chosen.iter().map(|chosen| &chosen.statement);
+    let chosen = description.newly_chosen.iter().map(|chosen| &chosen.statement);
     let mut statements = match crash_with_bug(description) {
         Some(crash) => vec![crash],
         None => description.statements().into_iter().chain(chosen).cloned().collect(),
     };
     for (index, statement) in statements.iter_mut().enumerate() {
-        statement.occurrences = vec![Occurrence::in_account(description, index)];
+        statement.occurrences = vec![Occurrence::in_description(description, index)];
     }
     statements
 }
@@ -82,7 +82,7 @@ fn crash_with_bug(description: &StepDescription) -> Option<Statement> {
     let bug = description.actions.iter().find(|action| action.weight == Weight::Bug)?;
 
     let mut crash = description.event.clone();
-    crash.cause = Detail::Other(bug.outcome(Form::Full));
+    crash.cause = Detail::Other(bug.outcome(SentenceLength::Full));
     crash.consequence = bug.cause().map_or(Detail::Omitted, Detail::Other);
     Some(crash)
 }
@@ -90,14 +90,14 @@ fn crash_with_bug(description: &StepDescription) -> Option<Statement> {
 /// Whether a statement says how far one node has come. Bookkeeping that names a list of nodes says who took part, and
 /// would be wrong without some of them.
 fn is_count(statement: &Statement) -> bool {
-    statement.weight == Weight::Tally && !statement.outcome(Form::Full).can_be_shared()
+    statement.weight == Weight::Bookkeeping && !statement.outcome(SentenceLength::Full).can_be_shared()
 }
 
 /// Whether a count has been overtaken by its node's next action on the same slot or transaction.
 fn is_outdated(count: &Statement, later: &Statement, narrator: &Narrator) -> bool {
-    let positions = narrator.position_of(count).zip(narrator.position_of(later));
+    let positions = narrator.log_position_of(count).zip(narrator.log_position_of(later));
     let is_about_other = positions.is_some_and(|(ours, theirs)| ours != theirs);
-    let is_bookkeeping = || later.weight == Weight::Tally && !is_count(later);
+    let is_bookkeeping = || later.weight == Weight::Bookkeeping && !is_count(later);
     !is_about_other && count.actors() == later.actors() && !is_bookkeeping()
 }
 
@@ -125,13 +125,14 @@ fn join_series(series: Vec<Statement>, narrator: &Narrator) -> Vec<Statement> {
     let mut joined = latest.for_series(&series);
 
     // A wording such as "appends up to index 3" needs no list, and the cause of the last step still fits it.
-    if !joined.outcome(Form::Full).mentions("span") {
+    if !joined.outcome(SentenceLength::Full).prints_argument("span") {
         let others = series.iter().filter(|statement| !std::ptr::eq(*statement, latest));
         joined.occurrences.extend(others.flat_map(|statement| &statement.occurrences));
         return vec![joined];
     }
 
-    let positions: BTreeSet<u64> = series.iter().flat_map(|statement| narrator.span_of(statement)).collect();
+    let positions: BTreeSet<u64> =
+        series.iter().flat_map(|statement| narrator.log_positions_of(statement)).collect();
     if positions.len() < 2 {
         return series;
     }
@@ -150,7 +151,8 @@ fn ranges(numbers: &BTreeSet<u64>) -> Vec<Datum> {
 /// Drops repeated statements, and lets nodes that did the same share one.
 fn merge(statements: impl Iterator<Item = Statement>) -> Vec<Statement> {
     let mut said = BTreeSet::new();
-    let distinct = statements.filter(|statement| said.insert(statement.outcome(Form::Brief).meaning()));
+    let distinct =
+        statements.filter(|statement| said.insert(statement.outcome(SentenceLength::Brief).meaning()));
     merge_by(distinct, Statement::merged_with)
 }
 
@@ -198,7 +200,7 @@ pub(super) fn join_violator(statements: Vec<Statement>, descriptions: &[StepDesc
 
 /// One statement for two that read the same apart from their nodes and causes.
 fn merged_without_cause(one: &Statement, other: &Statement) -> Option<Statement> {
-    one.outcome(Form::Brief).shared_subject(&other.outcome(Form::Brief))?;
+    one.outcome(SentenceLength::Brief).shared_subject(&other.outcome(SentenceLength::Brief))?;
 
     let mut without_cause = one.clone();
     without_cause.cause = Detail::Omitted;

@@ -5,7 +5,7 @@
 
 use super::Narrator;
 use crate::explain::step::statement::Detail;
-use crate::explain::step::{Chosen, Statement, StepContext, StepDescription, Weight, nodes_where};
+use crate::explain::step::{NewlyChosenValue, Statement, StepContext, StepDescription, Weight, nodes_where};
 use crate::model::{Activity, AnyEnvelope, Ballot, Command, Datum, Event, NodeFacts, NodeSet, UiText};
 use crate::protocol::multi_paxos::elections::ELECTION;
 use crate::protocol::multi_paxos::guarantees::records_by_slot;
@@ -31,15 +31,15 @@ pub(super) static NARRATOR: Narrator = Narrator {
         (Weight::Success, &[&CHOSEN, &LEARN]),
         (Weight::Surprise, &[&REQUEST_BUSY, &REQUEST_DECIDED]),
         (Weight::Change, &[&PROMISE_REPORTS]),
-        (Weight::Tally, &[&PROMISES_MISSING, &ACCEPTED_MISSING, &RETRY, &NO_REFUSALS]),
+        (Weight::Bookkeeping, &[&PROMISES_MISSING, &ACCEPTED_MISSING, &RETRY, &NO_REFUSALS]),
         (Weight::Ignored, &[
             &NO_PROPOSER, &PROMISE_DECIDED, &STALE_PROMISE, &LATE_PROMISE, &SAME_PROMISE, &SAME_ACCEPTED,
             &ACCEPTED_KNOWN, &DECISION_KNOWN, &STALE_REFUSAL,
         ]),
     ],
-    refine,
+    refine_wording: refine,
     add_context,
-    conclude,
+    relate_statements: conclude,
     ..Narrator::PLAIN
 };
 
@@ -54,7 +54,7 @@ pub(super) static MULTI_NARRATOR: Narrator = Narrator {
         (Weight::Success, &[&multi::LEAD, &multi::CHOSEN, &LEARN, &multi::READ]),
         (Weight::Surprise, &[&multi::NOT_LEADER, &multi::NO_LEADER]),
         (Weight::Change, &[&multi::FILL_HOLE]),
-        (Weight::Tally, &[&PROMISES_MISSING, &ACCEPTED_MISSING, &RETRY, &multi::ELECTION_TIMEOUT, &multi::EXECUTE]),
+        (Weight::Bookkeeping, &[&PROMISES_MISSING, &ACCEPTED_MISSING, &RETRY, &multi::ELECTION_TIMEOUT, &multi::EXECUTE]),
         (Weight::Ignored, &[
             &STALE_PROMISE, &DECISION_KNOWN, &STALE_REFUSAL, &multi::ALREADY_TOLD, &multi::HEARTBEAT, &multi::RESEND,
             &multi::HEAR_LEADER,
@@ -72,10 +72,10 @@ pub(super) static MULTI_NARRATOR: Narrator = Narrator {
         (&multi_fields::PROMISES, &[&PROMISES_MISSING, &multi::LEAD]),
     ],
     position: Some("slot"),
-    refine: refine_multi,
+    refine_wording: refine_multi,
     add_context: add_multi_context,
-    update: drop_filled_holes,
-    conclude,
+    revise_outdated: drop_filled_holes,
+    relate_statements: conclude,
 };
 
 /// Chooses the wordings of Paxos that follow from the step alone.
@@ -90,8 +90,8 @@ fn refine(description: &mut StepDescription) {
 /// Says so if a proposer adopts another value than its client's.
 fn refine_adoption(description: &mut StepDescription) {
     let Some(adoption) = description.action_mut(&ADOPT_HIGHEST) else { return };
-    let client_value = adoption.value("wish");
-    if adoption.value("value") != client_value {
+    let client_value = adoption.argument("wish");
+    if adoption.argument("value") != client_value {
         adoption.set_outcome("rule.paxos.adopt-highest.instead");
     } else {
         adoption.question = Some("rule.asked.paxos.adopt-highest-own");
@@ -101,7 +101,7 @@ fn refine_adoption(description: &mut StepDescription) {
 /// A ballot of the first round has no earlier one to outrank.
 fn refine_first_ballot(description: &mut StepDescription) {
     if let Some(start) = description.action_mut(&NEW_BALLOT)
-        && matches!(start.value("ballot"), Datum::Ballot(Ballot { round: 1, .. }))
+        && matches!(start.argument("ballot"), Datum::Ballot(Ballot { round: 1, .. }))
     {
         start.set_answer("rule.because.paxos.new-ballot-first");
     }
@@ -128,7 +128,7 @@ fn refine_late_promise(description: &mut StepDescription) {
     };
     let Some(late) = description.action_mut(&LATE_PROMISE) else { return };
 
-    if reported.is_truthy() && reported != *late.value("value") {
+    if reported.is_truthy() && reported != *late.argument("value") {
         late.set("other", reported).set_outcome("rule.paxos.late-promise.reports");
         late.weight = Weight::Surprise;
     }
@@ -144,13 +144,13 @@ fn refine_multi(description: &mut StepDescription) {
     elections::refine(description);
 
     if let Some(promise) = description.action_mut(&multi::PROMISE) {
-        let is_empty = *promise.value("accepted") == Datum::Slots(Default::default());
+        let is_empty = *promise.argument("accepted") == Datum::Slots(Default::default());
         let key =
             if is_empty { "rule.multi-paxos.promise.nothing" } else { "rule.multi-paxos.promise.reports" };
         promise.set_cause(key).set_answer("rule.because.paxos.promise");
     }
     if let Some(restart) = description.action_mut(&RESTART)
-        && matches!(restart.value("accepted"), Datum::Slots(slots) if !slots.is_empty())
+        && matches!(restart.argument("accepted"), Datum::Slots(slots) if !slots.is_empty())
     {
         restart.set_cause("rule.paxos.restart.slots");
     }
@@ -184,7 +184,7 @@ fn refine_repetition(description: &mut StepDescription) {
     let Some(repetition) = description.action_mut(&multi::REPEAT) else { return };
     if repetition.number("count") == 0 {
         repetition.set_outcome("rule.multi-paxos.repeat.nothing");
-        repetition.weight = Weight::Tally;
+        repetition.weight = Weight::Bookkeeping;
     }
 
     // A waiting command needs a new slot only if its old one has another value.
@@ -212,11 +212,11 @@ fn add_context(description: &mut StepDescription, context: &StepContext<'_>) {
     explain_bugs(description, context);
     forgetting::explain(description, context);
 
-    let before = Some(paxos_record(context.earlier));
-    let after = paxos_record(context.cluster.safety());
+    let before = Some(paxos_record(context.safety_before));
+    let after = paxos_record(context.cluster_after.safety());
     if let Some(acceptance) = Acceptance::in_step(&description.step, before, after) {
-        description.acceptances = Some(acceptance.acceptors.len());
-        description.chosen = acceptance.newly_chosen(before, after, context);
+        description.acceptor_count = Some(acceptance.acceptors.len());
+        description.newly_chosen = acceptance.newly_chosen(before, after, context);
     }
 
     if let Some(decision) = description.action_mut(&LEARN) {
@@ -245,8 +245,8 @@ fn add_multi_context(description: &mut StepDescription, context: &StepContext<'_
     else {
         return;
     };
-    let before = records_by_slot(context.earlier).get(slot);
-    let after = records_by_slot(context.cluster.safety()).get(slot);
+    let before = records_by_slot(context.safety_before).get(slot);
+    let after = records_by_slot(context.cluster_after.safety()).get(slot);
 
     if let Some(decision) = description.action_mut(&LEARN) {
         explain_decision(decision, after, "rule.multi-paxos.learn.founded");
@@ -257,20 +257,21 @@ fn add_multi_context(description: &mut StepDescription, context: &StepContext<'_
         && let Some(mut chosen) = acceptance.newly_chosen(before, after, context)
     {
         chosen.statement.set("slot", slot).set_outcome("rule.multi-paxos.accept.chosen");
-        description.chosen = Some(chosen);
+        description.newly_chosen = Some(chosen);
     }
 }
 
 /// Says so if a node has no decision to resend, or only those that their receiver has learned since it asked.
 fn explain_outdated_catch_up(description: &mut StepDescription, context: &StepContext<'_>) {
     let Some(answer) = description.action_mut(&multi::TELL) else { return };
-    let is_known = |decision: &dyn AnyEnvelope| matches!(decision.field("slot"), Some(Datum::Number(slot)) if context.cluster.node(decision.to()).knows_committed(slot));
+    let is_known = |decision: &dyn AnyEnvelope| matches!(decision.field("slot"), Some(Datum::Number(slot)) if context.cluster_after.node(decision.to()).knows_committed(slot));
 
     let sent = &context.step.sent;
     if sent.is_empty()
-        && let (&Datum::Node(asker), &Datum::Number(applied)) = (answer.value("from"), answer.value("slot"))
+        && let (&Datum::Node(asker), &Datum::Number(applied)) =
+            (answer.argument("from"), answer.argument("slot"))
     {
-        let has_learned = context.cluster.node(asker).knows_committed(applied + 1);
+        let has_learned = context.cluster_after.node(asker).knows_committed(applied + 1);
         let key = if has_learned { "rule.multi-paxos.tell.nothing" } else { "rule.multi-paxos.tell.unknown" };
         answer.set("hole", applied + 1).set_outcome(key).set_cause("rule.multi-paxos.tell.asked");
     } else if sent.iter().all(|decision| is_known(&**decision)) {
@@ -282,8 +283,8 @@ fn explain_outdated_catch_up(description: &mut StepDescription, context: &StepCo
 fn explain_stale_proposal(description: &mut StepDescription, context: &StepContext<'_>) {
     if matches!(description.step.event, Event::Request(..))
         && let Some(proposal) = description.action_mut(&FREE_CHOICE)
-        && let Datum::Ballot(ballot) = *proposal.value("ballot")
-        && let Some(names) = blocking_acceptors(ballot, NodeSet::default(), &context.cluster.facts())
+        && let Datum::Ballot(ballot) = *proposal.argument("ballot")
+        && let Some(names) = blocking_acceptors(ballot, NodeSet::default(), &context.cluster_after.facts())
     {
         proposal.set("names", names).set_cause("rule.multi-paxos.free-choice.stale");
     }
@@ -294,10 +295,10 @@ fn explain_bugs(description: &mut StepDescription, context: &StepContext<'_>) {
     for action in &mut description.actions {
         // A ballot that is not persisted does no harm until it is used again.
         if action.bug == Some(&REUSE_NUMBER) {
-            if was_prepared_before(action.value("ballot"), context) {
+            if was_prepared_before(action.argument("ballot"), context) {
                 action.set_outcome("rule.paxos.new-ballot.reused");
             } else {
-                action.is_harmless = true;
+                action.is_bug_harmless = true;
             }
         }
 
@@ -307,7 +308,7 @@ fn explain_bugs(description: &mut StepDescription, context: &StepContext<'_>) {
         }
 
         // This proposer would have ignored the report even if it had come in time.
-        if is_late_report(action) && context.has_bug(&OWN_VALUE) == Some(true) {
+        if is_about_late_promise(action) && context.has_bug(&OWN_VALUE) == Some(true) {
             action.set_outcome("rule.paxos.late-promise.outcome");
             action.weight = Weight::Ignored;
         }
@@ -351,9 +352,9 @@ impl<V: Ord + Clone + Into<Datum>> Acceptance<V> {
         before: Option<&PaxosRecord<V>>,
         after: &PaxosRecord<V>,
         context: &StepContext<'_>,
-    ) -> Option<Chosen> {
+    ) -> Option<NewlyChosenValue> {
         let was_chosen = before.is_some_and(|before| before.chosen.contains(&self.value));
-        if was_chosen || self.acceptors.len() < context.cluster.config().quorum() {
+        if was_chosen || self.acceptors.len() < context.cluster_after.config().quorum() {
             return None;
         }
 
@@ -364,11 +365,11 @@ impl<V: Ord + Clone + Into<Datum>> Acceptance<V> {
         let mut statement = Statement::new(text, Weight::Success);
         statement.set_outcome("rule.paxos.accept.chosen").set_cause("rule.paxos.accept.majority");
 
-        let is_known = after.decided.contains(&self.value);
-        if !is_known {
+        let is_learned = after.decided.contains(&self.value);
+        if !is_learned {
             statement.set_consequence("rule.paxos.accept.unknown");
         }
-        Some(Chosen { statement, is_known })
+        Some(NewlyChosenValue { statement, is_learned })
     }
 }
 
@@ -379,7 +380,7 @@ fn explain_decision<V: Clone + Into<Datum>>(
     chosen_key: &'static str,
 ) {
     let mut chosen_values = ballots.into_iter().flat_map(|ballots| &ballots.chosen);
-    let is_chosen = chosen_values.any(|value| value.clone().into() == *decision.value("value"));
+    let is_chosen = chosen_values.any(|value| value.clone().into() == *decision.argument("value"));
     if is_chosen {
         decision.set_outcome(chosen_key);
     } else {
@@ -398,14 +399,14 @@ fn explain_restart(restart: &mut Statement, context: &StepContext<'_>) {
 /// Names an earlier proposal that some node has accepted, and that these promises rule out.
 fn explain_free_choice(proposal: &mut Statement, context: &StepContext<'_>) {
     // An injected bug may be content with fewer promises.
-    if proposal.nodes("promises").len() >= context.cluster.config().quorum() {
+    if proposal.nodes("promises").len() >= context.cluster_after.config().quorum() {
         proposal.set_cause("rule.paxos.free-choice.majority").set_answer("rule.because.paxos.free-choice");
     }
 
-    let Datum::Ballot(ballot) = *proposal.value("ballot") else { return };
-    let client_value = proposal.value("wish");
+    let Datum::Ballot(ballot) = *proposal.argument("ballot") else { return };
+    let client_value = proposal.argument("wish");
     if let Some((rival_ballot, rival_value)) = earlier_rival(ballot, client_value, context)
-        && context.cluster.facts().assumptions_hold()
+        && context.cluster_after.facts().assumptions_hold()
     {
         proposal
             .set("rival", rival_ballot)
@@ -417,7 +418,7 @@ fn explain_free_choice(proposal: &mut Statement, context: &StepContext<'_>) {
 
 /// The first accepted proposal of another value in a lower ballot.
 fn earlier_rival(ballot: Ballot, value: &Datum, context: &StepContext<'_>) -> Option<(Ballot, Command)> {
-    paxos_record(context.cluster.safety()).accepted.find_map(|key, proposals| {
+    paxos_record(context.cluster_after.safety()).accepted.find_map(|key, proposals| {
         let rival_ballot = Ballot::from_key(key).filter(|rival_ballot| *rival_ballot < ballot)?;
         let (rival_value, _) = proposals.iter().find(|(accepted, _)| Datum::from(accepted) != *value)?;
         Some((rival_ballot, rival_value.clone()))
@@ -428,13 +429,13 @@ fn earlier_rival(ballot: Ballot, value: &Datum, context: &StepContext<'_>) -> Op
 fn explain_adoption(adoption: &mut Statement, context: &StepContext<'_>) {
     let mut promises = context.received_since(adoption.node(), |message| *message.kind() == PREPARE);
     promises.retain(|message| {
-        *message.kind() == PROMISE_MESSAGE && carries(*message, "ballot", adoption.value("ballot"))
+        *message.kind() == PROMISE_MESSAGE && carries(*message, "ballot", adoption.argument("ballot"))
     });
 
     let mut reporters = NodeSet::default();
     for &promise in &promises {
-        if carries(promise, "accepted_ballot", adoption.value("reported"))
-            && carries(promise, "accepted_value", adoption.value("value"))
+        if carries(promise, "accepted_ballot", adoption.argument("reported"))
+            && carries(promise, "accepted_value", adoption.argument("value"))
         {
             reporters.insert(promise.from());
         }
@@ -449,14 +450,14 @@ fn explain_adoption(adoption: &mut Statement, context: &StepContext<'_>) {
 
     // Only acceptors that have reported the value, or have not replied, can be part of a majority that chose it.
     let without_value =
-        promises.iter().filter(|promise| !carries(**promise, "accepted_value", adoption.value("value")));
+        promises.iter().filter(|promise| !carries(**promise, "accepted_value", adoption.argument("value")));
     let without_value: NodeSet = without_value.map(|promise| promise.from()).collect();
-    let config = context.cluster.config();
+    let config = context.cluster_after.config();
     let may_be_chosen = config.acceptors().without(without_value).len() >= config.quorum();
 
     // With a bug, a majority may report what it has not accepted.
-    let mut chosen = paxos_record(context.cluster.safety()).chosen.iter();
-    let is_chosen = chosen.any(|value| Datum::from(value) == *adoption.value("value"));
+    let mut chosen = paxos_record(context.cluster_after.safety()).chosen.iter();
+    let is_chosen = chosen.any(|value| Datum::from(value) == *adoption.argument("value"));
 
     let key = if reporters.len() >= config.quorum() && is_chosen {
         "rule.paxos.adopt-highest.proven"
@@ -478,7 +479,7 @@ fn carries(message: &dyn AnyEnvelope, field: &str, value: &Datum) -> bool {
 /// Removes the statement that a node cannot apply a slot, if it has done so later in the same phase.
 fn drop_filled_holes(statements: &mut Vec<Statement>, context: &StepContext<'_>) {
     statements.retain(|statement| {
-        let applied = || context.cluster.node(statement.node()).read(multi_fields::APPLIED.whole());
+        let applied = || context.cluster_after.node(statement.node()).read(multi_fields::APPLIED.whole());
         !statement.follows(&multi::HOLE)
             || !matches!(applied(), Datum::Number(slot) if slot >= statement.number("slot"))
     });
@@ -497,14 +498,14 @@ fn conclude(statements: &mut Vec<Statement>, context: &StepContext<'_>) {
 
 /// Says why the other proposers, if they are no acceptors, do not learn a decision with them.
 fn name_untold_proposers(statements: &mut [Statement], context: &StepContext<'_>) {
-    let config = context.cluster.config();
+    let config = context.cluster_after.config();
     let Some(decision) = statements.iter_mut().find(|statement| statement.follows(&LEARN)) else { return };
     if !config.has_separate_roles() || !matches!(decision.consequence, Detail::Usual) {
         return;
     }
 
     let untold = nodes_where(config.proposers().without(decision.nodes("from")), |proposer| {
-        let node = context.cluster.node(proposer);
+        let node = context.cluster_after.node(proposer);
         node.up && known_decision(&node).is_none()
     });
     if !untold.is_empty() {
@@ -516,8 +517,8 @@ fn name_untold_proposers(statements: &mut [Statement], context: &StepContext<'_>
 fn explain_hopeless_count(statements: &mut [Statement], context: &StepContext<'_>) {
     let mut counts = statements.iter_mut().filter(|statement| statement.follows(&ACCEPTED_MISSING));
     let Some(count) = counts.find(|count| !count.is_span()) else { return };
-    let Datum::Ballot(ballot) = *count.value("ballot") else { return };
-    let facts = context.cluster.facts_without_messages();
+    let Datum::Ballot(ballot) = *count.argument("ballot") else { return };
+    let facts = context.cluster_after.facts_without_messages();
 
     let is_single_decree = facts.profile.liveness.is_single_decree;
     let voters = if is_single_decree {
@@ -604,13 +605,13 @@ fn prefer_adopted_values(statements: &mut Vec<Statement>) {
 }
 
 /// Whether a statement is about a promise that reported another value than was proposed, too late to count.
-pub(crate) fn is_late_report(statement: &Statement) -> bool {
+pub(crate) fn is_about_late_promise(statement: &Statement) -> bool {
     statement.follows(&LATE_PROMISE) && statement.weight == Weight::Surprise
 }
 
 /// Turns a promise that reported another value too late into the last sentence about the proposal.
 fn attach_late_promise(statements: &mut Vec<Statement>) {
-    let Some(late_index) = statements.iter().position(is_late_report) else { return };
+    let Some(late_index) = statements.iter().position(is_about_late_promise) else { return };
 
     let proposal_index = statements[..late_index]
         .iter()

@@ -29,7 +29,7 @@ pub(super) static NARRATOR: Narrator = Narrator {
             &NOT_LEADER, &NO_LEADER, &ONE_AT_A_TIME, &NO_LIST, &HANDING_OVER, &WITNESS_HAS_NO_DATA,
         ]),
         (Weight::Change, &[&STEP_DOWN, &BACK_UP]),
-        (Weight::Tally, &[&VOTE_DENIED, &VOTES_MISSING, &TOO_FEW_WOULD_VOTE, &MATCH, &SEND_THE_REST]),
+        (Weight::Bookkeeping, &[&VOTE_DENIED, &VOTES_MISSING, &TOO_FEW_WOULD_VOTE, &MATCH, &SEND_THE_REST]),
         (Weight::Ignored, &[
             &TWO_RPCS, &STALE_REPLY, &STALE_REFUSAL, &NOT_CANDIDATE, &SAME_VOTE, &HEARTBEAT, &RIVAL_LEADER,
             &NOTHING_NEW, &ALREADY_THERE, &NOT_LEADING, &MATCH_KNOWN, &NO_NEW_MAJORITY, &ASKS_NO_MORE,
@@ -58,10 +58,10 @@ pub(super) static NARRATOR: Narrator = Narrator {
         (&fields::ANSWERED, &[&MAJORITY_OF_VOTES, &MATCH, &MATCH_KNOWN]),
     ],
     position: Some("last"),
-    refine,
+    refine_wording: refine,
     add_context,
-    update: log::update,
-    conclude: election::conclude,
+    revise_outdated: log::update,
+    relate_statements: election::conclude,
 };
 
 /// Chooses the wordings that follow from the step alone, and lowers the actions that others outweigh.
@@ -76,7 +76,7 @@ fn refine(description: &mut StepDescription) {
     // CheckQuorum notes who has replied, which does not make news of a reply that has none.
     let mut changed = PROFILE.fields.iter().filter(|field| (field.differs)(before, after));
     if description.follows(&MATCH_KNOWN) && changed.all(|field| **field == fields::ANSWERED) {
-        description.effect = Impact::Repetition;
+        description.impact = Impact::RedundantAck;
         description.mark_minor(&[&QUORUM_ANSWERS]);
     }
 
@@ -90,7 +90,7 @@ fn refine(description: &mut StepDescription) {
     // A new term or commit index is mere bookkeeping if the step has also changed something else.
     for rule in [&NEWER_TERM, &FOLLOW_COMMIT] {
         if description.main_actions().any(|action| !action.follows(rule) && action.weight >= Weight::Change) {
-            description.set_weight(&[rule], Weight::Tally);
+            description.set_weight(&[rule], Weight::Bookkeeping);
         }
     }
 }

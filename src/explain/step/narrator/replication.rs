@@ -18,7 +18,7 @@ pub(super) static PASSIVE_NARRATOR: Narrator = Narrator {
         (Weight::Success, &[&TELL, &READ]),
         (Weight::Surprise, &[&NOT_PRIMARY]),
         (Weight::Change, &[&TAKE_OVER]),
-        (Weight::Tally, &[&WAIT]),
+        (Weight::Bookkeeping, &[&WAIT]),
         (Weight::Ignored, &[&HEARTBEAT, &STATE_KNOWN, &OLD_VIEW, &OLD_REPLY, &BACKUP_HAS]),
     ],
     setters: &[
@@ -27,15 +27,15 @@ pub(super) static PASSIVE_NARRATOR: Narrator = Narrator {
         (&STORE, &[&EXECUTE, &TAKE_STATE]),
         (&BACKUP_ACKS, &[&BACKUP_HAS]),
     ],
-    refine: refine_passive,
+    refine_wording: refine_passive,
     add_context: add_passive_context,
-    update: drop_earlier_acks,
+    revise_outdated: drop_earlier_acks,
     ..Narrator::PLAIN
 };
 
 pub(super) static ACTIVE_NARRATOR: Narrator = Narrator {
     position: Some("place"),
-    refine: refine_active,
+    refine_wording: refine_active,
     add_context: explain_active_restart,
     ..Narrator::PLAIN
 };
@@ -68,8 +68,8 @@ fn explain_active_restart(description: &mut StepDescription, context: &StepConte
         restart.set_outcome("event.restart.first");
     }
 
-    let applied = |replica| context.cluster.node(replica).log().map(|log| log.last_index());
-    if context.cluster.config().others(node).any(|other| applied(other) > applied(node)) {
+    let applied = |replica| context.cluster_after.node(replica).log().map(|log| log.last_index());
+    if context.cluster_after.config().others(node).any(|other| applied(other) > applied(node)) {
         restart.set_consequence("rule.active.restart.missed");
     }
 }
@@ -102,13 +102,13 @@ fn refine_passive(description: &mut StepDescription) {
     {
         // An Ack that a newer one has overtaken confirms nothing new.
         if before.read(BACKUP_ACKS.whole()) != after.read(BACKUP_ACKS.whole()) {
-            ack.weight = Weight::Tally;
+            ack.weight = Weight::Bookkeeping;
         }
         description.mark_minor(&[&WAIT]);
     }
 
     // The acknowledgment is the reply, so the reply needs no sentence of its own.
-    let replies = std::mem::take(&mut description.replies);
+    let replies = std::mem::take(&mut description.acknowledged_commands);
     if let Some(acknowledgment) = description.action_mut(&TELL) {
         refine_acknowledgment(acknowledgment, &replies);
     }
@@ -138,7 +138,7 @@ fn refine_acknowledgment(acknowledgment: &mut Statement, replies: &[Command]) {
     }
 
     let required_acks = acknowledgment.number("count");
-    let has_waited_for_all = acknowledgment.value("count") == acknowledgment.value("backups");
+    let has_waited_for_all = acknowledgment.argument("count") == acknowledgment.argument("backups");
     if required_acks == 0 {
         acknowledgment.set_cause("rule.passive.tell.at-once").set_answer("rule.because.passive.tell-alone");
     } else if has_waited_for_all {
@@ -179,7 +179,7 @@ fn name_silent_backups(description: &mut StepDescription, context: &StepContext<
     let Datum::PerNode(acknowledged) = primary.read(BACKUP_ACKS.whole()) else { return };
     let Some(wait) = description.action_mut(&WAIT) else { return };
 
-    let nodes = NodeSet::full(context.cluster.config().nodes);
+    let nodes = NodeSet::full(context.cluster_after.config().nodes);
     let newest_write = wait.number("number");
     let silent = nodes_where(nodes, |node| node != wait.node() && acknowledged.get(node) < newest_write);
     wait.set("names", silent).set_cause("rule.passive.wait.missing");

@@ -18,11 +18,11 @@ pub(super) static NARRATOR: Narrator = Narrator {
         (Weight::Loss, &[&LOCKED, &TOO_LITTLE, &ABORT, &UNDO]),
         (Weight::Success, &[&COMMIT, &DO]),
         (Weight::Surprise, &[&NOT_COORDINATOR, &NO_TRANSACTION]),
-        (Weight::Tally, &[&YES_MISSING, &DONE]),
+        (Weight::Bookkeeping, &[&YES_MISSING, &DONE]),
         (Weight::Ignored, &[&ONCE]),
     ],
     position: Some("transaction"),
-    refine,
+    refine_wording: refine,
     add_context,
     ..Narrator::PLAIN
 };
@@ -76,7 +76,7 @@ fn explain_unpersisted_commit(account: &mut StepDescription, context: &StepConte
         return;
     }
     let Some(before) = context.before_crash(restart.node()) else { return };
-    let after = context.cluster.node(restart.node());
+    let after = context.cluster_after.node(restart.node());
 
     if let Some(transaction) = before.state_as::<TwoPhaseCommit>().commit_missing_in(after.state_as()) {
         restart.set("transaction", transaction).set_cause("rule.two-phase-commit.restart.unpersisted");
@@ -88,7 +88,7 @@ fn explain_repeated_inquiry(account: &mut StepDescription, context: &StepContext
     let Some(inquiry) = account.action_mut(&IN_DOUBT) else { return };
     let last_about_it = context.sent_earlier().find(|message| {
         message.from() == inquiry.node()
-            && message.field("transaction").as_ref() == Some(inquiry.value("transaction"))
+            && message.field("transaction").as_ref() == Some(inquiry.argument("transaction"))
     });
 
     if last_about_it.is_some_and(|message| *message.kind() == INQUIRE) {
@@ -122,7 +122,7 @@ fn explain_undecided_transactions(account: &mut StepDescription, context: &StepC
     }
 
     if context
-        .cluster
+        .cluster_after
         .node(restart.node())
         .state_as::<TwoPhaseCommit>()
         .undecided_transactions()

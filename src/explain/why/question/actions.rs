@@ -1,12 +1,12 @@
 //! Questions about what nodes did: in the steps on the screen, recently, and to reach their current state.
 //!
-//! A [`Survey`] collects the questions about actions with the methods in this file. An [`ExplainedAction`] is a rule
-//! that a node followed in a step, with a question and its answer, such as a refused vote. It is a *surprise* if a
-//! learner is unlikely to have expected it.
+//! A [`QuestionCollector`] collects the questions about actions with the methods in this file. An [`ExplainedAction`]
+//! is a rule that a node followed in a step, with a question and its answer, such as a refused vote. It is a *surprise*
+//! if a learner is unlikely to have expected it.
 
-use super::{Part, Question, Survey};
+use super::{AnswerPart, Question, QuestionCollector};
 use crate::explain::why::action::ExplainedAction;
-use crate::explain::why::causal_history::about_message;
+use crate::explain::why::causal_history::message_reference;
 use crate::explain::why::merge::wording;
 use crate::explain::why::{StateLocation, Subject};
 use crate::model::{Datum, Event, NodeId};
@@ -19,7 +19,7 @@ const MAX_STEPS: u64 = 200;
 /// The rules with which a Paxos proposer picks its value, or ignores a promise because it has done so.
 const VALUE_PICKING_RULES: &[&str] = &["free-choice", "adopt-highest", "late-promise"];
 
-impl Survey<'_> {
+impl QuestionCollector<'_> {
     /// The question about the steps that the screen explains: the action that its words lead with, or else the last
     /// surprise, a new leader, or the last action.
     pub(super) fn about_screen(&mut self) -> Vec<Question> {
@@ -28,11 +28,11 @@ impl Survey<'_> {
             return Vec::from_iter(self.about_winners());
         }
 
-        let actions = self.actions_since(self.focus.first_step);
+        let actions = self.actions_since(self.focus.first_explained_step);
         let relevance = |action: &&ExplainedAction| {
             let explained = self.explained.filter(|description| description.step.number == action.step);
-            let is_outcome =
-                explained.map(|description| action.reason.rule.is_among(description.main().rule.as_slice()));
+            let is_outcome = explained
+                .map(|description| action.reason.rule.is_among(description.main_statement().rule.as_slice()));
             (is_outcome, action.is_surprise(), action.becomes_leader())
         };
         let Some(main) = actions.iter().rev().max_by_key(relevance) else { return Vec::new() };
@@ -43,14 +43,14 @@ impl Survey<'_> {
         }
 
         // Other nodes may have done the same in this phase. Their reasons follow in the order of time.
-        let main_part = Part::Action { step: main.step, answer: main.answer.clone() };
-        let timeout_part = Part::Timeout(main.step);
+        let main_part = AnswerPart::WhyAction { step: main.step, answer: main.answer.clone() };
+        let timeout_part = AnswerPart::WhyTimeout { step: main.step };
         let oldest_first = actions.into_iter().rev().map(Question::from).collect();
         let mut groups = super::grouped(oldest_first);
 
         // If a timeout led to the main action, as it does to a new ballot, the question about that timeout stays too.
         let wanted = [main_part, timeout_part];
-        groups.retain(|group| wanted.iter().any(|part| group.parts.contains(part)));
+        groups.retain(|group| wanted.iter().any(|part| group.answer_parts.contains(part)));
         groups
     }
 
@@ -61,7 +61,7 @@ impl Survey<'_> {
             self.facts.clients.newest_first().next().map_or(0, |(_, request)| request.made_at.step);
         let first = self.past.next_step().saturating_sub(recent_steps).max(last_request);
 
-        let mut actions = self.actions_since(first.min(self.focus.first_step));
+        let mut actions = self.actions_since(first.min(self.focus.first_explained_step));
         actions.retain(ExplainedAction::is_surprise);
         self.questions_for(actions)
     }
@@ -72,7 +72,7 @@ impl Survey<'_> {
         self.questions_for(actions)
     }
 
-    /// Like [`Survey::about_recent_actions`], without the actions of nodes that have since crashed.
+    /// Like [`QuestionCollector::about_recent_actions`], without the actions of nodes that have since crashed.
     pub(super) fn about_remembered_actions(&mut self) -> Vec<Question> {
         let mut actions = self.actions_since(0);
         actions.retain(|action| !self.has_crashed_since(action));
@@ -107,15 +107,15 @@ impl Survey<'_> {
 
     /// Why the selected message was sent.
     pub(super) fn about_message(&mut self) -> Option<Question> {
-        let id = self.focus.message?;
+        let id = self.focus.selected_message?;
         let message =
             self.facts.messages.iter().map(|flight| &*flight.message).find(|message| message.id() == id)?;
-        let text = about_message(message, &self.facts.names).reworded("question.message");
+        let text = message_reference(message, &self.facts.names).reworded("question.message");
 
         let step = message.sent_in_step();
         let part = match self.past.explain_step(step) {
-            Some(cause) => Part::Action { step, answer: cause.sentences },
-            None => Part::Why(Subject::Moment(self.past.id(step))),
+            Some(cause) => AnswerPart::WhyAction { step, answer: cause.sentences },
+            None => AnswerPart::Why(Subject::Moment(self.past.moment_of_step(step))),
         };
         Some(Question::new(text, part))
     }

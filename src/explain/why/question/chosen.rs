@@ -1,16 +1,16 @@
 //! Questions about the values of Paxos: which is chosen, which a proposer picked, and what becomes of the others.
 //!
-//! A [`Survey`] collects the questions about values with the methods in this file.
+//! A [`QuestionCollector`] collects the questions about values with the methods in this file.
 
-use super::{Part, Question, Survey};
+use super::{AnswerPart, Question, QuestionCollector};
 use crate::explain::why::subject::chosen_values_reader;
 use crate::explain::why::{NonEvent, Subject};
 use crate::model::{Command, Datum, NodeSet, UiText};
 use crate::protocol::classify;
 use crate::search::exact::acceptors::ValueStatus;
-use crate::search::exact::{ExactOutlook, Grounds, ItemVerdict};
+use crate::search::exact::{ExactOutlook, ItemVerdict, VerdictReason};
 
-impl Survey<'_> {
+impl QuestionCollector<'_> {
     /// Why the chosen values are chosen, if there are any.
     pub(super) fn about_chosen(&self) -> Option<Question> {
         let facts = self.facts;
@@ -20,22 +20,22 @@ impl Survey<'_> {
             return None;
         }
 
-        let choosing_event = Part::Why(Subject::Chosen);
+        let choosing_event = AnswerPart::Why(Subject::ChosenValues);
         let is_single_decree = facts.profile.liveness.is_single_decree;
         if !is_single_decree {
             return Some(Question::new(UiText::plain("question.chosen-slots"), choosing_event));
         }
 
         // Each conclusion of Paxos names a chosen value with its ballot and its majority.
-        let mut parts = Vec::new();
+        let mut answer_parts = Vec::new();
         for conclusion in (facts.profile.run_results)(facts) {
             let longest_form = conclusion.texts.into_iter().next();
             if let Some(text) = longest_form {
-                parts.push(Part::Sentence(text.reworded("why.majority-accepted")));
+                answer_parts.push(AnswerPart::Sentence(text.reworded("why.majority-accepted")));
             }
         }
-        parts.push(choosing_event);
-        Some(Question { text: UiText::plain("question.chosen").with("values", values), parts })
+        answer_parts.push(choosing_event);
+        Some(Question { text: UiText::plain("question.chosen").with("values", values), answer_parts })
     }
 
     /// Why a proposer proposed one value and not another.
@@ -62,7 +62,7 @@ impl Survey<'_> {
 
             let text = UiText::plain("question.accepted-only").with("value", &value).with("names", acceptors);
             if let Some(choose) = NonEvent::named("choose", vec![datum], facts) {
-                questions.push(Question::new(text, Part::WhyNot(choose)));
+                questions.push(Question::new(text, AnswerPart::WhyNot(choose)));
             }
             if chosen.is_empty() {
                 questions.extend(self.about_chances(&value));
@@ -93,8 +93,8 @@ impl Survey<'_> {
 
         let history = self.past.history;
         let outlook = ExactOutlook::of(history.cluster(), []).ok()?;
-        let possible = outlook.findings.into_iter().filter_map(|finding| match finding {
-            ItemVerdict::Value(found) if found.verdict == ValueStatus::Possible => found.value.flatten(),
+        let possible = outlook.verdicts.into_iter().filter_map(|finding| match finding {
+            ItemVerdict::Value(found) if found.status == ValueStatus::Possible => found.value.flatten(),
             _ => None,
         });
         let values: Vec<Datum> = possible.map(Datum::from).collect();
@@ -106,19 +106,25 @@ impl Survey<'_> {
     fn about_chances(&self, value: &Command) -> Option<Question> {
         let history = self.past.history;
         let outlook = ExactOutlook::of(history.cluster(), []).ok()?;
-        let grounds = outlook.findings.iter().find_map(|finding| match finding {
-            ItemVerdict::Value(found) if found.value == Some(Some(value.clone())) => Some(&found.grounds),
+        let grounds = outlook.verdicts.iter().find_map(|finding| match finding {
+            ItemVerdict::Value(found) if found.value == Some(Some(value.clone())) => Some(&found.reason),
             _ => None,
         })?;
 
         let answer = match grounds {
-            Grounds::Adopted(_, majority) => UiText::plain("why.chance-adopted").with("names", *majority),
-            Grounds::Open(majority) => UiText::plain("why.chance-open").with("names", *majority),
-            Grounds::InProgress => UiText::plain("why.chance-in-progress"),
-            Grounds::Outvoted => UiText::plain("why.chance-none"),
-            Grounds::Accepted(..) | Grounds::Marked | Grounds::OtherChosen(_) => return None,
+            VerdictReason::HighestInMajority(_, majority) => {
+                UiText::plain("why.chance-adopted").with("names", *majority)
+            }
+            VerdictReason::EmptyMajority(majority) => {
+                UiText::plain("why.chance-open").with("names", *majority)
+            }
+            VerdictReason::BallotInProgress => UiText::plain("why.chance-in-progress"),
+            VerdictReason::EveryMajorityForcesOther => UiText::plain("why.chance-none"),
+            VerdictReason::Accepted(..)
+            | VerdictReason::MarkedChosenAtStart
+            | VerdictReason::OtherChosen(_) => return None,
         };
         let text = UiText::plain("question.chance").with("value", value);
-        Some(Question::new(text, Part::Sentence(answer.with("value", value))))
+        Some(Question::new(text, AnswerPart::Sentence(answer.with("value", value))))
     }
 }

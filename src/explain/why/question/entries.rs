@@ -3,7 +3,7 @@
 //! The [`ExactOutlook`] answers it from the logs, without a search. It does not apply to a run with a bug or a lost disk,
 //! and then the question is not offered.
 
-use super::{Part, Question, Survey};
+use super::{AnswerPart, Question, QuestionCollector};
 use crate::model::{NodeSet, Request, RequestStatus, UiText};
 use crate::search::exact::logs::{EntryStatus, EntryVerdict};
 use crate::search::exact::{ExactOutlook, ItemVerdict};
@@ -11,7 +11,7 @@ use crate::search::exact::{ExactOutlook, ItemVerdict};
 /// How many of the newest requests are searched for one without a reply.
 const MAX_REQUESTS: usize = 8;
 
-impl Survey<'_> {
+impl QuestionCollector<'_> {
     /// Whether the newest write that will get no reply can still commit, unless it is safe or no log has it.
     pub(super) fn about_orphaned_entry(&self) -> Option<Question> {
         let mut requests = self.facts.clients.newest_first().take(MAX_REQUESTS).map(|(_, request)| request);
@@ -22,19 +22,19 @@ impl Survey<'_> {
         }
 
         let entry = self.verdict_on(request)?;
-        let mut sentences = match entry.verdict {
+        let mut sentences = match entry.status {
             EntryStatus::Safe => return None,
             EntryStatus::Doomed => vec![UiText::plain("why.entry-doomed").with("names", holders)],
             EntryStatus::AtRisk => vec![UiText::plain("why.entry-at-risk").with("names", holders)],
         };
-        if entry.verdict == EntryStatus::AtRisk {
+        if entry.status == EntryStatus::AtRisk {
             sentences.extend(threat(&entry));
         }
 
         let with_entry = |text: UiText| text.with("index", entry.index).with("term", entry.term);
         Some(Question {
             text: with_entry(UiText::plain("question.entry-chance").with("command", &request.command)),
-            parts: sentences.into_iter().map(|text| Part::Sentence(with_entry(text))).collect(),
+            answer_parts: sentences.into_iter().map(|text| AnswerPart::Sentence(with_entry(text))).collect(),
         })
     }
 
@@ -49,7 +49,7 @@ impl Survey<'_> {
     fn verdict_on(&self, request: &Request) -> Option<EntryVerdict> {
         let history = self.past.history;
         let outlook = ExactOutlook::of(history.cluster(), []).ok()?;
-        outlook.findings.into_iter().find_map(|finding| match finding {
+        outlook.verdicts.into_iter().find_map(|finding| match finding {
             ItemVerdict::Entry(entry)
                 if (entry.index, entry.term) == (request.ticket.index, request.ticket.epoch) =>
             {
@@ -69,7 +69,7 @@ fn is_orphaned_write(request: &Request) -> bool {
 
 /// The node that can overwrite an entry, unless other things would have to happen first.
 fn threat(entry: &EntryVerdict) -> Option<UiText> {
-    let (node, voters) = entry.overwritten_by().filter(|_| entry.moves().is_empty())?;
-    let key = if entry.is_lacked_by_leader() { "why.entry-leader-lacks" } else { "why.entry-rival-wins" };
+    let (node, voters) = entry.overwritten_by().filter(|_| entry.log_changes_to_lose().is_empty())?;
+    let key = if entry.is_missing_on_leader() { "why.entry-leader-lacks" } else { "why.entry-rival-wins" };
     Some(UiText::plain(key).with("node", node).with("voters", voters))
 }

@@ -1,9 +1,9 @@
 //! Questions about leaders: why there is none, who can become one, and why a replaced one carries on.
 //!
-//! A [`Survey`] collects the questions about leaders with the methods in this file. An *epoch* is a term, a round or a
-//! view.
+//! A [`QuestionCollector`] collects the questions about leaders with the methods in this file. An *epoch* is a term, a
+//! round or a view.
 
-use super::{Part, Question, Survey};
+use super::{AnswerPart, Question, QuestionCollector};
 use crate::catalog;
 use crate::explain::why::action::ExplainedAction;
 use crate::explain::why::inquiry::Inquiry;
@@ -14,7 +14,7 @@ use crate::model::{Activity, AnyEnvelope, Datum, Facts, NodeFacts, NodeId, NodeS
 use crate::protocol::classify::elects_by_ballot;
 use crate::protocol::leaders::timer_reset;
 
-impl Survey<'_> {
+impl QuestionCollector<'_> {
     /// Why there is no leader: a summary, and then what each candidate lacks. Without candidates, the answer continues
     /// with the node whose timer expires first, among those with the newest configuration.
     pub(super) fn about_missing_leader(&self) -> Option<Question> {
@@ -37,12 +37,14 @@ impl Survey<'_> {
                 .collect();
         }
 
-        let mut parts: Vec<Part> =
-            health::explain_vacancy(self.past.cluster(), facts).into_iter().map(Part::Sentence).collect();
+        let mut answer_parts: Vec<AnswerPart> = health::explain_vacancy(self.past.cluster(), facts)
+            .into_iter()
+            .map(AnswerPart::Sentence)
+            .collect();
         for node in nodes.iter() {
-            parts.extend(NonEvent::named("lead", vec![node.into()], facts).map(Part::WhyNot));
+            answer_parts.extend(NonEvent::named("lead", vec![node.into()], facts).map(AnswerPart::WhyNot));
         }
-        Some(Question { text: UiText::plain("why.nobody-leads"), parts })
+        Some(Question { text: UiText::plain("why.nobody-leads"), answer_parts })
     }
 
     /// Why Multi-Paxos has no leader: what each ballot lacks, or else when the next one starts.
@@ -66,7 +68,7 @@ impl Survey<'_> {
         }
         Question {
             text: UiText::plain("why.nobody-leads"),
-            parts: sentences.into_iter().map(Part::Sentence).collect(),
+            answer_parts: sentences.into_iter().map(AnswerPart::Sentence).collect(),
         }
     }
 
@@ -82,7 +84,7 @@ impl Survey<'_> {
 
         let text = UiText::plain("question.no-election").with("node", followers);
         let answer = timer_reset(leader.id, followers.into());
-        (!followers.is_empty()).then(|| Question::new(text, Part::Sentence(answer)))
+        (!followers.is_empty()).then(|| Question::new(text, AnswerPart::Sentence(answer)))
     }
 
     /// Leaders that have a successor and have heard nothing of it.
@@ -117,7 +119,7 @@ impl Survey<'_> {
 
         let mut inquiry = Inquiry { past: &mut self.past, facts: self.facts };
         sentences.extend(inquiry.explain_outage(successor, leader.id).unwrap_or_default().sentences);
-        Some(Question { text, parts: sentences.into_iter().map(Part::Sentence).collect() })
+        Some(Question { text, answer_parts: sentences.into_iter().map(AnswerPart::Sentence).collect() })
     }
 
     /// How the newest leader came to lead.
@@ -137,7 +139,7 @@ impl Survey<'_> {
             return None;
         }
         let text = UiText::plain("question.office").with("node", leader.id).with("value", leader.read(role));
-        Some(Question::new(text, Part::Why(Subject::Part(leader.id, role))))
+        Some(Question::new(text, AnswerPart::Why(Subject::Field(leader.id, role))))
     }
 
     /// Who can win an election, if the logs differ and an election is likely or the run has not started.
@@ -148,7 +150,7 @@ impl Survey<'_> {
         if !facts.has_leaders() || !logs_differ || !is_relevant {
             return None;
         }
-        Some(Question::new(UiText::plain("why.who-can-win"), Part::Winners))
+        Some(Question::new(UiText::plain("why.who-can-win"), AnswerPart::ElectableNodes))
     }
 
     /// For each node that does not lead: why not, and whether it could.
@@ -157,7 +159,7 @@ impl Survey<'_> {
             return Vec::new();
         }
 
-        let mut questions = vec![Question::new(UiText::plain("why.who-can-win"), Part::Winners)];
+        let mut questions = vec![Question::new(UiText::plain("why.who-can-win"), AnswerPart::ElectableNodes)];
         for node in self.facts.nodes.iter().filter(|node| node.status.activity != Activity::Leading) {
             let arguments = vec![Datum::from(node.id)];
             questions.extend(

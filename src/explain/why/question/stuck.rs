@@ -1,9 +1,9 @@
 //! Questions about what has not happened: clients without an answer, participants in doubt, and nodes that lag behind.
 //!
-//! A [`Survey`] collects the questions about missing progress with the methods in this file. An *open* question is one
-//! of the protocol's `why-not` questions for which a node is waiting now.
+//! A [`QuestionCollector`] collects the questions about missing progress with the methods in this file. An *open*
+//! question is one of the protocol's `why-not` questions for which a node is waiting now.
 
-use super::{Part, Question, Survey};
+use super::{AnswerPart, Question, QuestionCollector};
 use crate::explain::why::client::{awaited_event, is_newest_rejected};
 use crate::explain::why::grant::Exchange;
 use crate::explain::why::inquiry::Inquiry;
@@ -31,7 +31,7 @@ pub(super) fn open_questions(past: &mut CausalHistory<'_>, facts: &Facts) -> Vec
 /// Whether a question asks why a node did not grant something that it did grant. The protocol lists such a question
 /// while the requester is waiting, also if the reply is merely in flight or lost.
 fn asks_about_given_grant(question: &NonEvent, inquiry: &Inquiry<'_, '_>) -> bool {
-    let NonEvent::Question(known, values) = question else { return false };
+    let NonEvent::ProtocolQuestion(known, values) = question else { return false };
     match inquiry.obstacles_of(known, values).first() {
         Some(&Obstacle::NewestRequestFate(grant, granter, requester)) => {
             inquiry.has_granted(Exchange { grant, granter, requester })
@@ -40,12 +40,12 @@ fn asks_about_given_grant(question: &NonEvent, inquiry: &Inquiry<'_, '_>) -> boo
     }
 }
 
-impl Survey<'_> {
+impl QuestionCollector<'_> {
     /// The open questions with this name.
     pub(super) fn open_named(&self, word: &str) -> impl Iterator<Item = &NonEvent> {
-        self.open
-            .iter()
-            .filter(move |question| matches!(question, NonEvent::Question(known, _) if known.name == word))
+        self.open.iter().filter(
+            move |question| matches!(question, NonEvent::ProtocolQuestion(known, _) if known.name == word),
+        )
     }
 
     /// Clients that are waiting, and those that were left without an answer. The latter are of interest until another
@@ -81,11 +81,11 @@ impl Survey<'_> {
             .with("node", request.node)
             .with(argument, &request.command);
         let Some(awaited) = awaited_event(request, self.facts).filter(|_| request.is_pending()) else {
-            return Question::new(text, Part::Why(Subject::Answer(number)));
+            return Question::new(text, AnswerPart::Why(Subject::ClientReply { request: number }));
         };
 
-        let mut question = Question::new(text, Part::WhyNot(awaited));
-        question.parts.extend(self.open_race().map(Part::Sentence));
+        let mut question = Question::new(text, AnswerPart::WhyNot(awaited));
+        question.answer_parts.extend(self.open_race().map(AnswerPart::Sentence));
         question
     }
 
@@ -126,7 +126,7 @@ impl Survey<'_> {
 
         let text = UiText::plain("question.on-majority").with("node", leader.id).with("index", index);
         let commit = NonEvent::named("commit", vec![leader.id.into(), index.into()], self.facts)?;
-        Some(Question::new(text, Part::WhyNot(commit)))
+        Some(Question::new(text, AnswerPart::WhyNot(commit)))
     }
 
     /// One question about what nodes are missing, preferably about this node. Nodes that miss the same thing share it.
@@ -159,7 +159,7 @@ impl Survey<'_> {
             return None;
         }
         let text = UiText::plain("question.request").with("node", node);
-        Some(Question::new(text, Part::WhyNot(NonEvent::Command(request.into()))))
+        Some(Question::new(text, AnswerPart::WhyNot(NonEvent::RejectedCommand(request.into()))))
     }
 }
 

@@ -1,7 +1,7 @@
 //! Adds to an overview what can still become of its entries. Those that no continuation of the run commits are marked,
 //! and their rounds are shown as stuck.
 
-use super::Fates;
+use super::WriteFates;
 use crate::model::overview::{Grid, Observation, Overview, RoundKind, RoundState, Tone, TrackedRound};
 use crate::model::{NodeSet, Ticket, UiText};
 use crate::protocol::raft::Raft;
@@ -9,8 +9,8 @@ use crate::protocol::raft::explain::safety_history::committed_log;
 use crate::search::exact::raft_state::rafts;
 use crate::search::exact::runs_protocol;
 
-impl Fates<'_> {
-    pub fn add_to(&self, overview: &mut Overview) {
+impl WriteFates<'_> {
+    pub fn mark_doomed_and_lost(&self, overview: &mut Overview) {
         let grid = &mut overview.table.grid;
         if runs_protocol::<Raft>(self.facts) {
             mark_doomed_entries(grid, self);
@@ -21,10 +21,10 @@ impl Fates<'_> {
     }
 }
 
-fn mark_doomed_entries(grid: &mut Grid, fates: &Fates<'_>) {
+fn mark_doomed_entries(grid: &mut Grid, fates: &WriteFates<'_>) {
     let mut nodes = NodeSet::default();
     for node in fates.facts.config.node_ids() {
-        let Some(first_doomed) = fates.doomed_from(node) else { continue };
+        let Some(first_doomed) = fates.first_uncommittable_index(node) else { continue };
         nodes.insert(node);
 
         for column in grid.columns.iter_mut().filter(|column| column.position >= first_doomed) {
@@ -43,7 +43,7 @@ fn mark_doomed_entries(grid: &mut Grid, fates: &Fates<'_>) {
 }
 
 /// Says of a log's last entry that it may still commit, if no leader is replicating it.
-fn note_stranded_entries(grid: &mut Grid, fates: &Fates<'_>) {
+fn note_stranded_entries(grid: &mut Grid, fates: &WriteFates<'_>) {
     // During a repair, the attention belongs to its marks.
     if grid.columns.iter().any(|column| !column.next_index_of.is_empty()) {
         return;
@@ -74,10 +74,12 @@ fn note_stranded_entries(grid: &mut Grid, fates: &Fates<'_>) {
 }
 
 /// A stale leader continues replicating a doomed entry, but the tracker must not say that one more copy would do.
-fn stop_doomed_rounds(rounds: &mut [TrackedRound], fates: &Fates<'_>) {
+fn stop_doomed_rounds(rounds: &mut [TrackedRound], fates: &WriteFates<'_>) {
     for round in rounds {
         let RoundKind::ReplicateEntry(index) = round.kind else { continue };
-        let Some(first_doomed) = round.owner.and_then(|node| fates.doomed_from(node)) else { continue };
+        let Some(first_doomed) = round.owner.and_then(|node| fates.first_uncommittable_index(node)) else {
+            continue;
+        };
         if index >= first_doomed && round.state == RoundState::Running {
             let sentence = UiText::plain("round.doomed").with("node", round.owner).with("index", index);
             *round = round.clone().stuck_with_sentence("fate.never-commits", sentence);

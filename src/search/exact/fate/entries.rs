@@ -1,11 +1,11 @@
-//! The fates of writes that become log entries, in Raft and in primary-backup replication. A write's [`Fate`] says
+//! The fates of writes that become log entries, in Raft and in primary-backup replication. A write's [`WriteFate`] says
 //! whether it has committed, may still commit or never will, whatever its client was told.
 //!
 //! A node that accepts a write issues a [`Ticket`], which holds the index and the term (`epoch`) of its entry. A Raft
 //! entry can commit if some node can win an election with it, and is *doomed* otherwise. That is usually plain from
 //! the present logs, and the [search over logs](LogSearch) decides the rest.
 
-use super::Fate;
+use super::WriteFate;
 use crate::model::{
     AnyEnvelope, Attempt, Datum, Facts, Log, NodeFacts, NodeId, Request, RequestStatus, Ticket,
 };
@@ -40,12 +40,12 @@ impl<'a> EntryFates<'a> {
     }
 
     /// The fate of the attempt whose entry has the term and index in `ticket`.
-    pub fn of_write(&self, request: &Request, ticket: Ticket) -> Option<Fate> {
+    pub fn of_write(&self, request: &Request, ticket: Ticket) -> Option<WriteFate> {
         let attempt = Request { ticket, ..request.clone() };
         let history = &self.facts.safety;
         let is_replicated = self.is_predictable && has_request(committed_log(history), request, ticket);
         if is_replicated || self.facts.profile.was_executed(&attempt, history) {
-            return Some(Fate::Committed);
+            return Some(WriteFate::Committed);
         }
 
         // A request without an index, such as a change of members that must wait, has no entry yet.
@@ -54,11 +54,11 @@ impl<'a> EntryFates<'a> {
         }
 
         let can_commit = self.can_commit(ticket)?;
-        Some(if can_commit { Fate::MayCommit } else { Fate::NeverCommits })
+        Some(if can_commit { WriteFate::MayCommit } else { WriteFate::NeverCommits })
     }
 
     /// The first index from which no entry of a node's log can ever commit.
-    pub fn doomed_from(&self, node: NodeId) -> Option<u64> {
+    pub fn first_uncommittable_index(&self, node: NodeId) -> Option<u64> {
         let log = &self.facts.node(node)?.state_as::<Raft>().disk.log;
         let first_uncommitted = log.common_prefix_len(committed_log(&self.facts.safety)) + 1;
         if first_uncommitted > log.last_index() || !self.is_doomed(log, log.last_index()) {
@@ -122,7 +122,7 @@ fn search_committable(facts: &Facts) -> Option<Committable> {
     let search = LogSearch::run(&logs, &senders, MAX_STATES)?;
 
     // The logs come in ascending order, so the highest index of each term overwrites the others.
-    Some(search.winning_logs().map(|end| (end.term, end.index as u64)).collect())
+    Some(search.electable_log_ends().map(|end| (end.term, end.index as u64)).collect())
 }
 
 /// Whether a log has the entry of this request. After a lost disk, a rival entry can have the same index and term.
@@ -145,7 +145,7 @@ pub(super) fn node_has_request(node: &NodeFacts, request: &Request, entry: Ticke
 }
 
 /// What has gone wrong with a confirmed write, if anything.
-pub(super) fn after_confirmation(facts: &Facts, request: &Request, entry: Ticket) -> Option<Fate> {
+pub(super) fn after_confirmation(facts: &Facts, request: &Request, entry: Ticket) -> Option<WriteFate> {
     let has_entry = entry.index > 0;
     if !has_entry {
         return None;
@@ -153,13 +153,13 @@ pub(super) fn after_confirmation(facts: &Facts, request: &Request, entry: Ticket
 
     let is_stored = facts.nodes.iter().any(|node| node_has_request(node, request, entry));
     if !is_stored && !is_in_flight(facts, request, entry) {
-        return Some(Fate::Lost);
+        return Some(WriteFate::ConfirmedButLost);
     }
 
     // The leader that confirmed a write must have it, and so must every later one.
     let leader = facts.newest_leader()?;
     let is_missing = leader.epoch >= entry.epoch && !node_has_request(leader, request, entry);
-    if is_missing { Some(Fate::MissingAt(leader.id)) } else { None }
+    if is_missing { Some(WriteFate::ConfirmedButMissingAt(leader.id)) } else { None }
 }
 
 /// Whether a message may still bring an entry to a node.
@@ -178,7 +178,7 @@ fn carries_entry(message: &dyn AnyEnvelope, request: &Request, entry: Ticket) ->
 }
 
 /// The fate of a write whose client will get no reply, if the primary has it.
-pub(super) fn at_primary(facts: &Facts, request: &Request, attempt: &Attempt) -> Option<Fate> {
+pub(super) fn at_primary(facts: &Facts, request: &Request, attempt: &Attempt) -> Option<WriteFate> {
     let primary = facts.newest_leader()?;
     let gets_no_reply = matches!(attempt.status, RequestStatus::Unknown);
     if !gets_no_reply || !node_has_request(primary, request, attempt.ticket) {
@@ -187,5 +187,5 @@ pub(super) fn at_primary(facts: &Facts, request: &Request, attempt: &Attempt) ->
 
     // A primary that confirms a write commits all before it.
     let is_committed = contains(&raft_record(&facts.safety).longest_applied, attempt.ticket);
-    Some(if is_committed { Fate::Committed } else { Fate::HeldBy(primary.id) })
+    Some(if is_committed { WriteFate::Committed } else { WriteFate::HeldByPrimary(primary.id) })
 }

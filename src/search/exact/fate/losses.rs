@@ -1,7 +1,7 @@
 //! The requests that have ended badly: lost writes and stale reads.
 
 use super::entries::node_has_request;
-use super::{Fate, Fates};
+use super::{WriteFate, WriteFates};
 use crate::model::overview::{LostEntry, Observation, Tile, Tone};
 use crate::model::{Datum, NodeNames, NodeSet, Request, UiText};
 use crate::protocol::{multi_paxos::MultiPaxos, passive::Passive, raft::Raft};
@@ -10,7 +10,7 @@ use crate::search::exact::runs_protocol;
 /// The number of requests for which a stale read or the loss of an unconfirmed write is still news.
 const RECENT_REQUESTS: usize = 8;
 
-impl Fates<'_> {
+impl WriteFates<'_> {
     /// The confirmed writes that are lost, however old they are, and then the recent requests that have failed.
     pub(super) fn losses(&self) -> Vec<Observation> {
         let requests = || self.facts.clients.newest_first().map(|(_, request)| request);
@@ -28,9 +28,11 @@ impl Fates<'_> {
         // In Paxos, a client may be told another value than its own.
         let confirmed = &request.reply()?.result.command;
         let text = match self.of(request, &request.last_attempt(), false)? {
-            Fate::Lost => return Some(lost_write("observed.lost".into(), request, &self.facts.names)),
-            Fate::MissingAt(node) => UiText::plain("observed.missing").with("node", node),
-            Fate::Contradicted(other) => UiText::plain("observed.contradicted")
+            WriteFate::ConfirmedButLost => {
+                return Some(lost_write("observed.lost".into(), request, &self.facts.names));
+            }
+            WriteFate::ConfirmedButMissingAt(node) => UiText::plain("observed.missing").with("node", node),
+            WriteFate::OtherValueChosen(other) => UiText::plain("observed.contradicted")
                 .with("other", Tile::named_label(other.as_deref(), &self.facts.names)),
             _ => return None,
         };
@@ -46,7 +48,7 @@ impl Fates<'_> {
         }
 
         let fate = self.of(request, &request.last_attempt(), false)?;
-        let has_vanished = fate == Fate::NeverCommits && self.holders(request).is_empty();
+        let has_vanished = fate == WriteFate::NeverCommits && self.holders(request).is_empty();
         has_vanished.then(|| {
             lost_write(
                 UiText::plain("observed.vanished").with("node", request.node),

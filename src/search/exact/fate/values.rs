@@ -1,72 +1,73 @@
 //! The fates of requests that become values of Paxos, in its single instance or in a slot.
 //!
-//! A request's [`Fate`] says whether this very request can still get its value chosen. A value is *adoptable* if it is
-//! the highest proposal of some majority of acceptors, because a proposer that hears from them must then propose it.
+//! A request's [`WriteFate`] says whether this very request can still get its value chosen. A value is *adoptable* if
+//! it is the highest proposal of some majority of acceptors, because a proposer that hears from them must then propose
+//! it.
 //!
 //! A fate is stricter than the [`ValueStatus`] of a value. While a majority has accepted nothing, every value is
 //! possible, because some client may request it. But that would be another attempt. This attempt may commit only if a
 //! proposer can adopt its value, or is still proposing it.
 
-use super::Fate;
+use super::WriteFate;
 use crate::model::{AnyEnvelope, Ballot, ClientReply, Command, Datum, Facts, NodeFacts, Request};
 use crate::protocol::multi_paxos::{self, MultiPaxos, SlotValue};
 use crate::protocol::paxos::message::PROPOSE;
 use crate::protocol::paxos::{PaxosRecord, paxos_record};
-use crate::search::exact::acceptors::{self, Accepted, ValueStatus};
-use crate::search::exact::paxos_run::Wanted;
-use crate::search::exact::{Grounds, ballot_in, paxos_state, value_of};
+use crate::search::exact::acceptors::{self, LastAccepted, ValueStatus};
+use crate::search::exact::paxos_run::WantedValue;
+use crate::search::exact::{VerdictReason, ballot_in, paxos_state, value_of};
 use crate::sim::Simulation;
 use std::collections::BTreeSet;
 
 /// The fate of a request in single-decree Paxos whose value is not chosen.
-pub(super) fn in_single_decree(sim: &dyn Simulation, facts: &Facts, request: &Request) -> Option<Fate> {
+pub(super) fn in_single_decree(sim: &dyn Simulation, facts: &Facts, request: &Request) -> Option<WriteFate> {
     let value = Some(request.command.clone());
     let instance = paxos_state::single_decree(facts);
-    let judged = instance.verdict(Wanted::Value(&value), sim);
-    if judged.verdict == ValueStatus::Impossible {
-        return Some(Fate::NeverCommits);
+    let judged = instance.verdict(WantedValue::Value(&value), sim);
+    if judged.status == ValueStatus::Impossible {
+        return Some(WriteFate::NeverCommits);
     }
-    if !matches!(judged.grounds, Grounds::Open(_)) {
-        return Some(Fate::MayCommit);
+    if !matches!(judged.reason, VerdictReason::EmptyMajority(_)) {
+        return Some(WriteFate::MayCommit);
     }
 
     // The value is possible only because any value is. This attempt has a chance if its own proposals can still arrive.
     let mut acceptors = instance.acceptors;
     accept_proposals_in_flight(facts, None, &request.command, &value, &mut acceptors);
-    if acceptors::adoptable(&acceptors, &value).is_some() {
-        Some(Fate::MayCommit)
+    if acceptors::ballot_forcing_adoption(&acceptors, &value).is_some() {
+        Some(WriteFate::MayCommit)
     } else if request.is_pending() {
         None
     } else {
-        Some(Fate::NotAccepted)
+        Some(WriteFate::NotAccepted)
     }
 }
 
 /// The fate of a request in Multi-Paxos whose value is not chosen in any slot.
-pub(super) fn in_slots(sim: &dyn Simulation, facts: &Facts, request: &Request) -> Option<Fate> {
+pub(super) fn in_slots(sim: &dyn Simulation, facts: &Facts, request: &Request) -> Option<WriteFate> {
     let command = &request.command;
     let value = SlotValue { command: Some(command.clone()), request: request.ticket.index, is_read: false };
 
     // Without elections, a node proposes its client's command in one slot after another until it is chosen.
     if replicas(facts).any(|replica| !replica.has_elections() && replica.has_client_for(&value)) {
-        return Some(Fate::MayCommit);
+        return Some(WriteFate::MayCommit);
     }
 
     // Otherwise a new leader would have to adopt it in a slot in which it has been proposed.
     let slots = open_slots_with(facts, &value);
     if slots.iter().any(|slot| is_adoptable_in(*slot, command, &value, facts)) {
-        return Some(Fate::MayCommit);
+        return Some(WriteFate::MayCommit);
     }
 
     if slots.is_empty() || is_impossible_in(&slots, command, sim, facts) {
-        Some(Fate::NeverCommits)
+        Some(WriteFate::NeverCommits)
     } else {
         None
     }
 }
 
 /// The fate of a confirmed value, if another one was chosen or decided in the same instance.
-pub(super) fn rival_value(facts: &Facts, reply: &ClientReply) -> Option<Fate> {
+pub(super) fn rival_value(facts: &Facts, reply: &ClientReply) -> Option<WriteFate> {
     let confirmed = reply.command();
     let values: Vec<Option<Command>> = match reply.log_index() {
         None => {
@@ -78,7 +79,7 @@ pub(super) fn rival_value(facts: &Facts, reply: &ClientReply) -> Option<Fate> {
             ballots.chosen.union(&ballots.decided).cloned().map(value_of).collect()
         }
     };
-    values.into_iter().find(|value| value.as_ref() != Some(confirmed)).map(Fate::Contradicted)
+    values.into_iter().find(|value| value.as_ref() != Some(confirmed)).map(WriteFate::OtherValueChosen)
 }
 
 fn replicas(facts: &Facts) -> impl Iterator<Item = &MultiPaxos> {
@@ -104,7 +105,7 @@ fn is_adoptable_in(slot: u64, command: &Command, value: &SlotValue, facts: &Fact
             accept(node, *ballot, value, accepted);
         }
     }
-    acceptors::adoptable(&acceptors, value).is_some()
+    acceptors::ballot_forcing_adoption(&acceptors, value).is_some()
 }
 
 fn is_only_request_for(command: &Command, facts: &Facts) -> bool {
@@ -151,7 +152,7 @@ fn is_impossible_in(slots: &BTreeSet<u64>, command: &Command, sim: &dyn Simulati
     instances.retain(|instance| instance.slot.is_some_and(|slot| slots.contains(&slot)));
     instances
         .iter()
-        .all(|instance| instance.verdict(Wanted::Value(&value), sim).verdict == ValueStatus::Impossible)
+        .all(|instance| instance.verdict(WantedValue::Value(&value), sim).status == ValueStatus::Impossible)
 }
 
 /// The Propose messages in flight that carry a command.
@@ -175,7 +176,7 @@ fn accept_proposals_in_flight<V: Clone>(
     slot: Option<u64>,
     command: &Command,
     value: &V,
-    acceptors: &mut [Accepted<V>],
+    acceptors: &mut [LastAccepted<V>],
 ) {
     for proposal in proposals_of(Some(command), facts).filter(|proposal| slot_of(*proposal) == slot) {
         let Some(ballot) = ballot_in(proposal.field("ballot")) else { continue };
@@ -185,7 +186,7 @@ fn accept_proposals_in_flight<V: Clone>(
 }
 
 /// Replaces what an acceptor has `accepted`, unless it has seen a higher ballot.
-fn accept<V: Clone>(acceptor: &NodeFacts, ballot: Ballot, value: &V, accepted: &mut Accepted<V>) {
+fn accept<V: Clone>(acceptor: &NodeFacts, ballot: Ballot, value: &V, accepted: &mut LastAccepted<V>) {
     let promised = ballot_in(acceptor.field("promised"));
     if promised.max(accepted.as_ref().map(|(ballot, _)| *ballot)) <= Some(ballot) {
         *accepted = Some((ballot, value.clone()));

@@ -14,7 +14,7 @@ use crate::teaching::lesson::format::{Lesson, Task, TaskKind};
 use crate::teaching::lesson::markup::PlaceholderContent;
 use crate::teaching::lesson::playthrough::Playthrough;
 use crate::util::rng::Rng;
-use game::{Game, Move, Win};
+use game::{Move, ReplayableTask, Win};
 use std::collections::BTreeSet;
 use toml::Spanned;
 
@@ -22,7 +22,7 @@ mod game;
 mod variation;
 
 /// The number of variants of each solution that `synod check` tries.
-pub const VARIANTS: usize = 1_000;
+pub const SOLUTION_VARIANTS: usize = 1_000;
 /// The moves that a variant may take on average. A long solution therefore gets fewer variants.
 const MOVES_PER_VARIANT: usize = 40;
 /// A lesson with more exercises than this divides their budget among all.
@@ -46,7 +46,7 @@ pub struct TestedConclusion {
 
 /// Tries up to this many variants of the solution of each task whose conclusion has a claim or a value.
 pub fn test_conclusions(lesson: &Lesson, variants: usize) -> Vec<TestedConclusion> {
-    let has_statements = |task: &Task| task.kind == TaskKind::Act && !statements(task).is_empty();
+    let has_statements = |task: &Task| task.kind == TaskKind::Exercise && !statements(task).is_empty();
     let exercises = lesson.tasks.iter().filter(|task| has_statements(task)).count();
     if exercises == 0 {
         return Vec::new();
@@ -55,10 +55,10 @@ pub fn test_conclusions(lesson: &Lesson, variants: usize) -> Vec<TestedConclusio
     let Ok((playthrough, None)) = Playthrough::play(lesson) else { return Vec::new() };
     let share = variants.min(variants.saturating_mul(EXERCISES_WITH_FULL_BUDGET) / exercises);
     let tasks = lesson.tasks.iter().enumerate().filter(|(_, task)| has_statements(task));
-    tasks.map(|(index, _)| search(&Game::new(lesson, index, &playthrough), share)).collect()
+    tasks.map(|(index, _)| search(&ReplayableTask::new(lesson, index, &playthrough), share)).collect()
 }
 
-fn search(game: &Game<'_>, variants: usize) -> TestedConclusion {
+fn search(game: &ReplayableTask<'_>, variants: usize) -> TestedConclusion {
     let budget = variants.saturating_mul(MOVES_PER_VARIANT);
     let mut rng = Rng::new(SEED);
     let mut unrefuted = statements(game.task);
@@ -74,7 +74,7 @@ fn search(game: &Game<'_>, variants: usize) -> TestedConclusion {
             Some(found) => variation::vary(found, game, &mut rng),
         };
 
-        if let Some(win) = game.play(&script) {
+        if let Some(win) = game.play_until_solved(&script) {
             for refuted in unrefuted.extract_if(.., |statement| statement.fails_in(&win.facts)) {
                 let shortest = shortened(game, win.clone(), &refuted, budget);
                 warnings.push(refuted.warning(game.lesson, &shortest));
@@ -94,7 +94,7 @@ fn search(game: &Game<'_>, variants: usize) -> TestedConclusion {
 }
 
 /// Leaves out the moves that a run needs neither to win nor to refute the statement.
-fn shortened(game: &Game<'_>, mut win: Win, statement: &Statement<'_>, budget: usize) -> Win {
+fn shortened(game: &ReplayableTask<'_>, mut win: Win, statement: &Statement<'_>, budget: usize) -> Win {
     let limit = budget.saturating_add(SHORTENING_MOVES);
     let mut index = 0;
     let mut failures_in_a_row = 0;
@@ -104,7 +104,9 @@ fn shortened(game: &Game<'_>, mut win: Win, statement: &Statement<'_>, budget: u
         let mut script = win.moves.clone();
         script.remove(index);
 
-        if let Some(shorter) = game.play(&script).filter(|shorter| statement.fails_in(&shorter.facts)) {
+        if let Some(shorter) =
+            game.play_until_solved(&script).filter(|shorter| statement.fails_in(&shorter.facts))
+        {
             win = shorter;
             failures_in_a_row = 0;
         } else {
@@ -140,7 +142,7 @@ fn statements(task: &Task) -> Vec<Statement<'_>> {
                 claim: None,
                 expression,
                 written: &prose.source,
-                offset: placeholder.at.start,
+                offset: placeholder.byte_range.start,
             });
         }
     }
@@ -173,6 +175,6 @@ impl Statement<'_> {
         let mut evidence = win.commands();
         let values = self.expression.reasons(&win.facts);
         evidence.extend(values.iter().map(|(part, value)| format!("# {part} = {value}")));
-        LessonProblem { evidence, ..lesson.file.problem_inside(self.written, self.offset, message) }
+        LessonProblem { evidence, ..lesson.file.problem_in_string(self.written, self.offset, message) }
     }
 }

@@ -36,12 +36,12 @@ fn problems_of(index: usize, checked: &[LessonToCheck<'_>], others: &[&str]) -> 
     };
     if let Some(owner) = owner {
         let error = Diagnostic::about_word("check.taken", file.id).with("file", String::from(owner));
-        problems.push(lesson.file.problem_inside(&lesson.id, 0, error));
+        problems.push(lesson.file.problem_in_string(&lesson.id, 0, error));
     }
 
     let prerequisite_problems = lesson.requires.iter().filter_map(|required| {
         let error = prerequisite_error(required.get_ref(), file.id, checked, others)?;
-        Some(lesson.file.problem_inside(required, 0, error))
+        Some(lesson.file.problem_in_string(required, 0, error))
     });
     problems.extend(prerequisite_problems.take(MAX_REQUIRED));
     problems
@@ -88,7 +88,7 @@ fn prerequisite_chain<'a>(
 }
 
 /// The probable id of an invalid file.
-pub fn id_of(text: &str) -> Option<&str> {
+pub fn guess_id_of_invalid_file(text: &str) -> Option<&str> {
     let lines = text.lines().take_while(|line| !line.starts_with('['));
     let mut values = lines.filter_map(|line| line.strip_prefix("id")?.trim_start().strip_prefix('='));
     values.next()?.split(['"', '\'']).nth(1)

@@ -4,7 +4,7 @@
 use super::Checker;
 use crate::model::{Diagnostic, UiText};
 use crate::sim::history::HistoryReader;
-use crate::teaching::lesson::exam::Sentence;
+use crate::teaching::lesson::exam::AnswerSentence;
 use crate::teaching::lesson::playthrough::Playthrough;
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
@@ -27,7 +27,7 @@ pub(super) fn check_exam(checker: &mut Checker<'_>, playthrough: &Playthrough) {
 }
 
 /// Checks that the rule which a sentence cites occurs in the run.
-fn check_rule(checker: &mut Checker<'_>, sentence: &Sentence, played_rules: &BTreeSet<&'static str>) {
+fn check_rule(checker: &mut Checker<'_>, sentence: &AnswerSentence, played_rules: &BTreeSet<&'static str>) {
     let Some((rule, written)) = &sentence.rule else { return };
     if !played_rules.contains(rule.name) {
         let error = Diagnostic::unknown_word("exam.unplayed", rule.name, played_rules.iter().copied());
@@ -36,12 +36,14 @@ fn check_rule(checker: &mut Checker<'_>, sentence: &Sentence, played_rules: &BTr
 }
 
 /// Checks that the expression of a sentence holds after its task, if the run got there.
-fn check_statement(checker: &mut Checker<'_>, sentence: &Sentence, playthrough: &Playthrough) {
-    let Some(expr) = &sentence.holds else { return };
+fn check_statement(checker: &mut Checker<'_>, sentence: &AnswerSentence, playthrough: &Playthrough) {
+    let Some(expr) = &sentence.proving_condition else { return };
     let last_task = checker.lesson.tasks.len() - 1;
-    let Some(played) = playthrough.played_tasks.get(sentence.after.unwrap_or(last_task)) else { return };
+    let Some(played) = playthrough.played_tasks.get(sentence.checked_after_task.unwrap_or(last_task)) else {
+        return;
+    };
 
-    let facts = &played.end().facts;
+    let facts = &played.end_state().facts;
     if checker.holds(expr, facts) == Some(false) {
         checker.report_expr(expr, facts, UiText::plain("exam.false"));
     }

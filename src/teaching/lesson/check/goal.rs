@@ -20,11 +20,11 @@ pub(super) fn check_goal(checker: &mut Checker<'_>, playthrough: &mut Playthroug
     let Some(goal) = lesson.goal() else { return };
     let Some((task, played)) = playthrough.last_task(lesson) else { return };
 
-    let facts = played.begin.facts.clone();
-    if checker.holds(&goal.reach, &facts) == Some(true) {
-        return checker.report_expr(&goal.reach, &facts, UiText::plain("check.goal-done"));
+    let facts = played.start_state.facts.clone();
+    if checker.holds(&goal.win_condition, &facts) == Some(true) {
+        return checker.report_expr(&goal.win_condition, &facts, UiText::plain("check.goal-done"));
     }
-    if let Some(avoid) = &goal.avoid
+    if let Some(avoid) = &goal.losing_condition
         && checker.holds(avoid, &facts) == Some(true)
     {
         return checker.report_expr(avoid, &facts, UiText::plain("check.avoid-done"));
@@ -46,7 +46,7 @@ fn check_wrong_solution(
 ) {
     match playthrough.try_solution(checker.lesson, commands) {
         Ok((_, attempt)) => {
-            if let (Some(events), Some(first)) = (attempt.reached, commands.first()) {
+            if let (Some(events), Some(first)) = (attempt.solved_after_events, commands.first()) {
                 let error = Diagnostic::from_key("check.wrong-reaches").with("count", events);
                 checker.report_inside(&first.source, 0, error);
             }
@@ -73,32 +73,32 @@ fn check_solution(
         }
     };
 
-    if attempt.reached.is_none() {
-        let (expr, key) = match &goal.avoid {
+    if attempt.solved_after_events.is_none() {
+        let (expr, key) = match &goal.losing_condition {
             Some(avoid) if attempt.is_lost => (avoid, "check.solution-spoiled"),
-            _ => (&goal.reach, "check.solution-fails"),
+            _ => (&goal.win_condition, "check.solution-fails"),
         };
         checker.report_expr(expr, &Arc::new(run.facts()), UiText::plain(key));
     }
-    attempt.reached
+    attempt.solved_after_events
 }
 
 /// Checks that the par is the number of `events` in the solution and, if the goal claims so, that none is shorter.
 fn check_par(checker: &mut Checker<'_>, task: &Task, goal: &Goal, playthrough: &Playthrough, events: u64) {
-    let Some(par) = &goal.par else {
+    let Some(par) = &goal.par_events else {
         let error = Diagnostic::from_key("check.par-missing").with("count", events);
-        return checker.report_inside(&goal.reach.source, 0, error);
+        return checker.report_inside(&goal.win_condition.source, 0, error);
     };
     if *par.get_ref() != events {
         let message = UiText::plain("check.par").with("word", *par.get_ref()).with("count", events);
         return checker.report(&par.span(), message);
     }
 
-    if goal.par_proven
+    if goal.must_prove_par
         && checker.runs_searches()
         && let Some(played) = playthrough.played_tasks.last()
     {
-        let start = playthrough.cluster_at(played.begin.moment);
+        let start = playthrough.cluster_at(played.start_state.moment);
         match prove_minimal(&*start, task, goal, events, checker.threads) {
             Ok(search) => checker.searches.push(search),
             Err(message) => checker.report(&par.span(), message),
@@ -117,10 +117,10 @@ fn prove_minimal(
 ) -> Result<CompletedSearch, UiText> {
     let inconclusive = UiText::plain("check.par-proven").with("count", par).with("states", MAX_STATES);
     let bounds = bounds_for_solution(start, task, par);
-    let Ok(search) = search_to_end(start, goal.reach.compiled.text(), &bounds, threads) else {
+    let Ok(search) = search_to_end(start, goal.win_condition.compiled.text(), &bounds, threads) else {
         return Err(inconclusive);
     };
-    let Some(shortest) = search.found() else { return Err(inconclusive) };
+    let Some(shortest) = search.found_events() else { return Err(inconclusive) };
 
     let events = shortest.len() as u64;
     if events != par {
@@ -143,7 +143,7 @@ fn search_to_end(
 /// Bounds for runs of up to `events` events at message granularity. They allow as many requests as the solution (at the
 /// nodes that it or a default search uses), as many crashes (at least one), any timeouts, and two heartbeats.
 fn bounds_for_solution(from: &dyn Simulation, task: &Task, events: u64) -> Bounds {
-    let defaults = search::ask_proposers(search::default_bounds(from.profile()), from.config());
+    let defaults = search::move_requests_to_proposers(search::default_bounds(from.profile()), from.config());
 
     let mut requested_nodes = defaults.request_targets;
     let mut requests: u64 = 0;

@@ -16,22 +16,22 @@ pub(super) fn warnings(lesson: &Lesson, playthrough: &Playthrough) -> Vec<Lesson
     let mut warnings = Vec::new();
 
     let commands_of_task =
-        |index: usize| lesson.tasks[index].start.iter().chain(lesson.tasks[index].commands());
-    let all_commands = (0..lesson.tasks.len()).flat_map(commands_of_task).chain(&lesson.start);
+        |index: usize| lesson.tasks[index].setup_commands.iter().chain(lesson.tasks[index].commands());
+    let all_commands = (0..lesson.tasks.len()).flat_map(commands_of_task).chain(&lesson.setup_commands);
     if has_isolate(all_commands)
         && let Ok(mut run) = Session::new(lesson.setup.clone())
     {
-        warnings.extend(play(lesson, &mut run, &lesson.start));
+        warnings.extend(play(lesson, &mut run, &lesson.setup_commands));
         let start = ScriptCommand::Goto(run.history().cursor() as u64);
         for (index, task) in lesson.tasks.iter().enumerate() {
-            if task.goal.as_ref().is_some_and(|goal| goal.from == StartPoint::Start) {
+            if task.goal.as_ref().is_some_and(|goal| goal.start_point == StartPoint::BeforeFirstTask) {
                 run.run(start.clone(), &mut |_| {}).expect("the run has been there");
             }
             warnings.extend(play(lesson, &mut run, commands_of_task(index)));
         }
     }
 
-    for measure in lesson.measures().filter(|measure| has_isolate(&measure.commands)) {
+    for measure in lesson.measurements().filter(|measure| has_isolate(&measure.commands)) {
         if let Ok(mut run) = Session::new(lesson.setup.clone()) {
             warnings.extend(play(lesson, &mut run, &measure.commands));
         }
@@ -41,8 +41,13 @@ pub(super) fn warnings(lesson: &Lesson, playthrough: &Playthrough) -> Vec<Lesson
         for commands in goal.wrong_solutions.iter().filter(|commands| has_isolate(*commands)) {
             // A wrong solution may have commands that the goal forbids, and no limit applies to them here.
             let task = lesson.tasks.len() - 1;
-            let allowed = commands.iter().take_while(|command| lesson.allows(task, &command.command).is_ok());
-            warnings.extend(play(lesson, &mut playthrough.run.copy_until(played.begin.moment), allowed));
+            let allowed =
+                commands.iter().take_while(|command| lesson.check_allowed(task, &command.command).is_ok());
+            warnings.extend(play(
+                lesson,
+                &mut playthrough.run.copy_until(played.start_state.moment),
+                allowed,
+            ));
         }
     }
     warnings
@@ -65,7 +70,11 @@ fn play<'a>(
             && heals_a_cut(groups, &run.facts())
         {
             let warning = Diagnostic::about_word("check.isolate-heals", source.get_ref().trim());
-            warnings.push(lesson.file.problem_inside(source, 0, warning.with("groups", groups.to_string())));
+            warnings.push(lesson.file.problem_in_string(
+                source,
+                0,
+                warning.with("groups", groups.to_string()),
+            ));
         }
         // The checker reports a command that fails.
         let _ = run.run(command.clone(), &mut |_| {});

@@ -26,7 +26,7 @@ impl Literals {
             literals.add_numbers(command.source.get_ref());
             literals.add_words(command.source.get_ref());
         }
-        for setting in lesson.measures().flat_map(|measure| &measure.vary) {
+        for setting in lesson.measurements().flat_map(|measure| &measure.varied_settings) {
             literals.add_numbers(setting.get_ref());
         }
         if let Some(goal) = lesson.goal() {

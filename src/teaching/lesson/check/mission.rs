@@ -7,7 +7,7 @@ use crate::session::Session;
 use crate::sim::script::ScriptCommand;
 use crate::teaching::lesson::format::Mission;
 use crate::teaching::lesson::format::{Prose, SpannedCommand, Task, Translated};
-use crate::teaching::lesson::markup::{key, plain};
+use crate::teaching::lesson::markup::{key_of_action, plain_lines};
 use crate::teaching::lesson::mission::MissionProgress;
 use crate::teaching::lesson::playthrough::{Playthrough, verb_of};
 use crate::util::text_layout::width;
@@ -24,20 +24,22 @@ const MISS_COLUMNS: usize = 50;
 pub(super) fn check_mission(checker: &mut Checker<'_>, index: usize, playthrough: &Playthrough) {
     let lesson = checker.lesson;
     let task = &lesson.tasks[index];
-    let (Some(mission), Some(first_goal)) = (lesson.mission(index), task.expect.first()) else { return };
-    let begin = &playthrough.played_tasks[index].begin;
+    let (Some(mission), Some(first_goal)) = (lesson.mission(index), task.win_conditions.first()) else {
+        return;
+    };
+    let begin = &playthrough.played_tasks[index].start_state;
     let new_run = || playthrough.run.copy_until(begin.moment);
 
     check_widths(checker, mission, &begin.facts);
     let can_be_replayed =
         !begin.facts.injected_bugs.is_empty() && lesson.replayed_mission(index + 1).is_some();
-    if mission.is_replayed && !can_be_replayed {
+    if mission.is_replayed_without_bugs && !can_be_replayed {
         checker.report(&task.id.span(), UiText::plain("mission.no-replay"));
     }
 
     let Some(mut progress) = MissionProgress::begin(lesson, index, &new_run()) else { return };
-    progress.check_up_to(begin.facts.step, &task.expect, |_| Facts::clone(&begin.facts));
-    if progress.reached > 0 {
+    progress.check_up_to(begin.facts.step, &task.win_conditions, |_| Facts::clone(&begin.facts));
+    if progress.goals_reached > 0 {
         return checker.report_expr(first_goal, &begin.facts, UiText::plain("mission.starts-reached"));
     }
 
@@ -52,7 +54,7 @@ pub(super) fn check_mission(checker: &mut Checker<'_>, index: usize, playthrough
 fn check_widths(checker: &mut Checker<'_>, mission: &Mission, facts: &Arc<Facts>) {
     for goal in &mission.goals {
         check_width(checker, &goal.text, GOAL_COLUMNS, facts);
-        for miss in &goal.misses {
+        for miss in &goal.losing_conditions {
             check_width(checker, &miss.why, MISS_COLUMNS, facts);
         }
     }
@@ -60,8 +62,8 @@ fn check_widths(checker: &mut Checker<'_>, mission: &Mission, facts: &Arc<Facts>
 
 fn check_width(checker: &mut Checker<'_>, text: &Translated<Prose>, most: usize, facts: &Arc<Facts>) {
     for (_, prose) in text.all() {
-        let blocks = prose.text.fill(facts, &key, &|_| None).unwrap_or_default();
-        let columns = width(&plain(&blocks).join(" "));
+        let blocks = prose.text.fill(facts, &key_of_action, &|_| None).unwrap_or_default();
+        let columns = width(&plain_lines(&blocks).join(" "));
         if columns > most {
             let message = UiText::plain("mission.goal-wide").with("count", columns).with("most", most);
             checker.report(&prose.source.span(), message);
@@ -76,7 +78,7 @@ fn check_solution(checker: &mut Checker<'_>, index: usize, mut progress: Mission
 
     for SpannedCommand { command, source } in task.commands() {
         // The learner's run numbers its steps differently from the lesson's.
-        if matches!(command, ScriptCommand::Goto(_)) || lesson.allows(index, command).is_err() {
+        if matches!(command, ScriptCommand::Goto(_)) || lesson.check_allowed(index, command).is_err() {
             return checker
                 .report(&source.span(), UiText::plain("mission.verb").with("word", verb_of(command)));
         }
@@ -89,17 +91,17 @@ fn check_solution(checker: &mut Checker<'_>, index: usize, mut progress: Mission
         if progress.is_before_start(&run) {
             return checker.report(&source.span(), UiText::plain("mission.back-too-far"));
         }
-        progress.follow(&run, &task.expect);
+        progress.update_to(&run, &task.win_conditions);
 
         let has_reached_goal =
-            progress.reached > earlier.reached && !matches!(command, ScriptCommand::Back(_));
-        if has_reached_goal && let Some(miss) = earlier.miss(&facts_before) {
+            progress.goals_reached > earlier.goals_reached && !matches!(command, ScriptCommand::Back(_));
+        if has_reached_goal && let Some(miss) = earlier.met_losing_condition(&facts_before) {
             return checker.report_expr(&miss.when, &facts_before, UiText::plain("mission.not-missed"));
         }
     }
 
-    if let Some(unreached) = task.expect.get(progress.reached) {
-        let message = UiText::plain("mission.unreached").with("number", progress.reached + 1);
+    if let Some(unreached) = task.win_conditions.get(progress.goals_reached) {
+        let message = UiText::plain("mission.unreached").with("number", progress.goals_reached + 1);
         checker.report_expr(unreached, &Arc::new(run.facts()), message);
     }
 }
@@ -117,7 +119,7 @@ fn waiting_solves(
         can_continue = advance(&mut run) && run.history().cursor() != earlier;
     }
 
-    progress.follow(&run, &task.expect);
+    progress.update_to(&run, &task.win_conditions);
     progress.is_solved()
 }
 

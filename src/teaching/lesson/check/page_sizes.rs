@@ -35,7 +35,7 @@ fn check_layout(
     id: &Spanned<String>,
 ) {
     for &language in &checker.lesson.languages {
-        let overflow_rows = measurer.overflow_rows(place, language, MIN_SCREEN_SIZE, &Runner::items);
+        let overflow_rows = measurer.overflow_rows(place, language, MIN_SCREEN_SIZE, &Runner::page_items);
         if overflow_rows == 0 {
             continue;
         }

@@ -13,9 +13,9 @@ use crate::expr::CompiledExpr;
 use crate::i18n::Language;
 use crate::model::{ABSENT_TEXT, Diagnostic, ErrorKind, Facts, UiText};
 use crate::teaching::lesson::format::Mission;
-use crate::teaching::lesson::format::{Claims, Lesson, Prose, Source, Task, Translated};
-use crate::teaching::lesson::markup::{PlaceholderContent, Reference, all_keys, key};
-use crate::teaching::lesson::playthrough::{Checkpoint, PlayedTask, Playthrough};
+use crate::teaching::lesson::format::{CitedSource, Claims, Lesson, Prose, Task, Translated};
+use crate::teaching::lesson::markup::{PlaceholderContent, Reference, all_action_keys, key_of_action};
+use crate::teaching::lesson::playthrough::{PlayedState, PlayedTask, Playthrough};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -43,24 +43,28 @@ enum PassageKind {
 }
 
 impl<'a> Passage<'a> {
-    fn new(kind: PassageKind, texts: Vec<(Language, &'a Prose)>, checkpoint: Option<&'a Checkpoint>) -> Self {
-        Passage { texts, facts: checkpoint.map(|checkpoint| &checkpoint.facts), kind }
+    fn new(
+        kind: PassageKind,
+        texts: Vec<(Language, &'a Prose)>,
+        played_state: Option<&'a PlayedState>,
+    ) -> Self {
+        Passage { texts, facts: played_state.map(|played_state| &played_state.facts), kind }
     }
 
     fn general(text: &'a Translated<Prose>) -> Self {
         Passage::new(PassageKind::General, text.all().collect(), None)
     }
 
-    fn title(text: &'a Translated<Prose>, checkpoint: Option<&'a Checkpoint>) -> Self {
-        Passage::new(PassageKind::Title, text.all().collect(), checkpoint)
+    fn title(text: &'a Translated<Prose>, played_state: Option<&'a PlayedState>) -> Self {
+        Passage::new(PassageKind::Title, text.all().collect(), played_state)
     }
 
-    fn prompt(text: &'a Translated<Prose>, checkpoint: Option<&'a Checkpoint>) -> Self {
-        Passage::new(PassageKind::Prompt, text.all().collect(), checkpoint)
+    fn prompt(text: &'a Translated<Prose>, played_state: Option<&'a PlayedState>) -> Self {
+        Passage::new(PassageKind::Prompt, text.all().collect(), played_state)
     }
 
-    fn statement(text: &'a Translated<Prose>, checkpoint: Option<&'a Checkpoint>) -> Self {
-        Passage::new(PassageKind::Statement, text.all().collect(), checkpoint)
+    fn statement(text: &'a Translated<Prose>, played_state: Option<&'a PlayedState>) -> Self {
+        Passage::new(PassageKind::Statement, text.all().collect(), played_state)
     }
 
     /// The references to claims and sources, in all languages.
@@ -69,7 +73,7 @@ impl<'a> Passage<'a> {
     }
 
     fn cites_claim(&self, id: &str) -> bool {
-        self.texts.iter().any(|(_, prose)| prose.text.claims(id))
+        self.texts.iter().any(|(_, prose)| prose.text.refers_to_claim(id))
     }
 }
 
@@ -101,7 +105,7 @@ pub(super) fn check_texts(checker: &mut Checker<'_>, playthrough: &Playthrough) 
         }
     }
 
-    for Source { id, .. } in &checker.lesson.sources {
+    for CitedSource { id, .. } in &checker.lesson.sources {
         if !cited_sources.contains(id.get_ref()) {
             checker.report_inside(
                 id,
@@ -145,9 +149,9 @@ fn check_unproved(
     }
 
     let text = MaskedText::new(&prose.text);
-    let mut findings = text.unknown_numbers(&checker.literals);
+    let mut findings = text.hard_coded_numbers(&checker.literals);
     findings.retain(|number| kind != PassageKind::Choice && !is_claimed(prose, number.offset, claims));
-    findings.extend(text.colors(language, &checker.literals));
+    findings.extend(text.color_mentions(language, &checker.literals));
     if kind == PassageKind::Statement {
         findings.extend(text.unproved_sentences());
     }
@@ -161,7 +165,7 @@ fn check_unproved(
 fn is_claimed(prose: &Prose, offset: usize, claims: &Claims) -> bool {
     let number = prose.text.source()[offset..].split(|ch: char| !ch.is_ascii_digit()).next();
     let references = &prose.text.references;
-    let Some(reference) = references.iter().find(|reference| reference.at.contains(&offset)) else {
+    let Some(reference) = references.iter().find(|reference| reference.byte_range.contains(&offset)) else {
         return false;
     };
     let Some((_, claim)) = claims.iter().find(|(id, _)| *id.get_ref() == reference.id) else { return false };
@@ -172,14 +176,16 @@ fn is_claimed(prose: &Prose, offset: usize, claims: &Claims) -> bool {
 
 /// Every text of the lesson, grouped by the claims that it may refer to.
 fn scopes<'a>(lesson: &'a Lesson, playthrough: &'a Playthrough) -> Vec<Scope<'a>> {
-    let mut scopes =
-        vec![Scope { claims: NO_CLAIMS, passages: lesson_passages(lesson, playthrough.begin.as_ref()) }];
+    let mut scopes = vec![Scope {
+        claims: NO_CLAIMS,
+        passages: lesson_passages(lesson, playthrough.start_state.as_ref()),
+    }];
 
     for (task_index, task) in lesson.tasks.iter().enumerate() {
         let played = playthrough.played_tasks.get(task_index);
         let mut passages = task_passages(task, played);
-        let begin = played.map(|played| &played.begin);
-        passages.push(Passage::prompt(&task.proof, begin));
+        let begin = played.map(|played| &played.start_state);
+        passages.push(Passage::prompt(&task.full_argument, begin));
         if let Some(mission) = lesson.mission(task_index) {
             passages.extend(mission_passages(mission, begin));
         }
@@ -194,30 +200,30 @@ fn scopes<'a>(lesson: &'a Lesson, playthrough: &'a Playthrough) -> Vec<Scope<'a>
         }
     }
 
-    for explore in &lesson.explores {
-        let start = playthrough.start_of(explore.from, lesson);
+    for explore in &lesson.proof_searches {
+        let start = playthrough.state_at(explore.start_point, lesson);
         scopes.push(Scope { claims: NO_CLAIMS, passages: vec![Passage::prompt(&explore.text, start)] });
     }
     scopes
 }
 
 /// The texts about the lesson as a whole.
-fn lesson_passages<'a>(lesson: &'a Lesson, start: Option<&'a Checkpoint>) -> Vec<Passage<'a>> {
+fn lesson_passages<'a>(lesson: &'a Lesson, start: Option<&'a PlayedState>) -> Vec<Passage<'a>> {
     let mut passages = vec![Passage::title(&lesson.title, start), Passage::prompt(&lesson.objective, start)];
     if let Some(exam) = &lesson.exam {
         passages.push(Passage::general(&exam.question));
         passages.extend(exam.answer.iter().map(|sentence| Passage::general(&sentence.text)));
     }
     passages.push(Passage::general(&lesson.topic));
-    if !lesson.rule.is_empty() {
-        passages.push(Passage::general(&lesson.rule));
+    if !lesson.takeaway_rule.is_empty() {
+        passages.push(Passage::general(&lesson.takeaway_rule));
     }
     passages
 }
 
 /// The texts of a task, except for those of its beats.
 fn task_passages<'a>(task: &'a Task, played: Option<&'a PlayedTask>) -> Vec<Passage<'a>> {
-    let begin = played.map(|played| &played.begin);
+    let begin = played.map(|played| &played.start_state);
     let mut passages = vec![Passage::prompt(&task.text, begin)];
     passages.extend(
         task.options
@@ -228,18 +234,18 @@ fn task_passages<'a>(task: &'a Task, played: Option<&'a PlayedTask>) -> Vec<Pass
         passages.push(Passage::new(PassageKind::Prompt, texts, begin));
     }
 
-    let end = played.filter(|played| played.has_all_beats_of(task)).map(PlayedTask::end);
-    passages.extend(task.options.iter().map(|option| Passage::statement(&option.why, end)));
+    let end = played.filter(|played| played.has_all_beats_of(task)).map(PlayedTask::end_state);
+    passages.extend(task.options.iter().map(|option| Passage::statement(&option.why_wrong, end)));
     passages.push(Passage::statement(&task.conclusion, end));
     passages
 }
 
 /// The title of a mission, and the texts of each goal.
-fn mission_passages<'a>(mission: &'a Mission, begin: Option<&'a Checkpoint>) -> Vec<Passage<'a>> {
+fn mission_passages<'a>(mission: &'a Mission, begin: Option<&'a PlayedState>) -> Vec<Passage<'a>> {
     let mut passages = vec![Passage::title(&mission.title, begin)];
     for goal in &mission.goals {
         passages.push(Passage::prompt(&goal.text, begin));
-        let reasons = goal.misses.iter().map(|miss| &miss.why).filter(|why| !why.is_empty());
+        let reasons = goal.losing_conditions.iter().map(|miss| &miss.why).filter(|why| !why.is_empty());
         passages.extend(reasons.map(|why| Passage::prompt(why, begin)));
         passages
             .extend(by_position(&goal.hints).map(|texts| Passage::new(PassageKind::Prompt, texts, begin)));
@@ -330,11 +336,11 @@ fn invariant_parts(prose: &Prose) -> Vec<String> {
 
     for placeholder in &prose.text.placeholders {
         parts.push(match &placeholder.content {
-            PlaceholderContent::Key(name) => format!("key(\"{name}\")"),
-            PlaceholderContent::Number(name) => name.clone(),
-            PlaceholderContent::Timeline { with_order: true } => "timeline('order')".into(),
-            PlaceholderContent::Timeline { with_order: false } => "timeline()".into(),
-            PlaceholderContent::Label(key) => key.replace("message.", "label "),
+            PlaceholderContent::ActionKey(name) => format!("key(\"{name}\")"),
+            PlaceholderContent::SearchNumber(name) => name.clone(),
+            PlaceholderContent::ClientTimeline { marks_valid_order: true } => "timeline('order')".into(),
+            PlaceholderContent::ClientTimeline { marks_valid_order: false } => "timeline()".into(),
+            PlaceholderContent::MessageLabel(key) => key.replace("message.", "label "),
             // The strings in an expression, such as the word that joins a list, depend on the language.
             PlaceholderContent::Value(compiled) => without_strings(compiled.text()),
         });
@@ -356,17 +362,19 @@ fn without_strings(expression: &str) -> String {
 fn check_values(checker: &mut Checker<'_>, prose: &Prose, facts: Option<&Arc<Facts>>) {
     for placeholder in &prose.text.placeholders {
         if let Some(error) = placeholder_error(&placeholder.content, facts) {
-            checker.report_inside(&prose.source, placeholder.at.start, error);
+            checker.report_inside(&prose.source, placeholder.byte_range.start, error);
         }
     }
 }
 
 fn placeholder_error(insert: &PlaceholderContent, facts: Option<&Arc<Facts>>) -> Option<Diagnostic> {
     match insert {
-        PlaceholderContent::Key(name) if key(name).is_none() => {
-            Some(Diagnostic::unknown_word("check.key", name, all_keys().map(|(name, _)| *name)))
+        PlaceholderContent::ActionKey(name) if key_of_action(name).is_none() => {
+            Some(Diagnostic::unknown_word("check.key", name, all_action_keys().map(|(name, _)| *name)))
         }
-        PlaceholderContent::Label(key) if !labels().any(|known| known == *key) => Some(unknown_label(key)),
+        PlaceholderContent::MessageLabel(key) if !labels().any(|known| known == *key) => {
+            Some(unknown_label(key))
+        }
         PlaceholderContent::Value(compiled) => value_error(compiled, facts),
         _ => None,
     }
@@ -422,7 +430,8 @@ fn check_reference(checker: &mut Checker<'_>, prose: &Prose, reference: &Referen
     let (key, known): (_, Vec<&str>) = if reference.is_source {
         ("check.source", lesson.sources.iter().map(|source| source.id.get_ref().as_str()).collect())
     } else {
-        let ids = claims.iter().map(|(id, _)| id).chain(lesson.explores.iter().map(|explore| &explore.id));
+        let ids =
+            claims.iter().map(|(id, _)| id).chain(lesson.proof_searches.iter().map(|explore| &explore.id));
         ("check.claim", ids.map(|id| id.get_ref().as_str()).chain([OK]).collect())
     };
     if !known.contains(&reference.id.as_str()) {
@@ -430,6 +439,10 @@ fn check_reference(checker: &mut Checker<'_>, prose: &Prose, reference: &Referen
         if !reference.is_source {
             error = error.of_kind(ErrorKind::MissingPart);
         }
-        checker.report_inside(&prose.source, reference.at.start, error.suggest_nearest(&reference.id, known));
+        checker.report_inside(
+            &prose.source,
+            reference.byte_range.start,
+            error.suggest_nearest(&reference.id, known),
+        );
     }
 }

@@ -18,7 +18,7 @@ pub(super) fn warnings(runner: &mut Runner) -> Vec<LessonProblem> {
     }
 
     let mut warnings = Vec::new();
-    if runner.has_cluster() && drops_labels(&lesson, index, &runner.facts()) {
+    if runner.draws_nodes() && drops_labels(&lesson, index, &runner.facts()) {
         warnings.push(UiText::plain("unshown.labels"));
     }
 
@@ -36,7 +36,10 @@ pub(super) fn warnings(runner: &mut Runner) -> Vec<LessonProblem> {
 
 /// Whether the task before this one has labels of its own, and this one shows the same state without any.
 fn drops_labels(lesson: &Lesson, task: usize, facts: &Facts) -> bool {
-    let has_labels =
-        |task: usize| lesson.tasks[task].picture.labels.iter().any(|label| label.text_in(facts).is_some());
-    task.checked_sub(1).is_some_and(has_labels) && !has_labels(task) && lesson.tasks[task].start.is_empty()
+    let has_labels = |task: usize| {
+        lesson.tasks[task].picture.card_labels.iter().any(|label| label.text_in(facts).is_some())
+    };
+    task.checked_sub(1).is_some_and(has_labels)
+        && !has_labels(task)
+        && lesson.tasks[task].setup_commands.is_empty()
 }

@@ -1,15 +1,15 @@
 //! Checks the searches for *always* and *never*: each must run to completion and prove its claim, and its text must
 //! state the bounds.
 //!
-//! An [`Explore`] is one such search, as the lesson file describes it. Its text may use the numbers of the search as
+//! A [`ProofSearch`] is one such search, as the lesson file describes it. Its text may use the numbers of the search as
 //! placeholders, as in "No run with up to {{ crashes }} crashes does this ({{ states }} states)".
 
 use super::{Checker, CompletedSearch};
 use crate::model::{Datum, Diagnostic, UiText};
 use crate::search::Search;
 use crate::sim::script::ScriptCommand;
-use crate::teaching::lesson::explore::{bound, numbers, run_search};
-use crate::teaching::lesson::format::{Explore, SearchProperty};
+use crate::teaching::lesson::explore::{bound, run_search, search_number_names};
+use crate::teaching::lesson::format::{ProofSearch, SearchProperty};
 use crate::teaching::lesson::playthrough::Playthrough;
 use crate::teaching::lesson::{file::LessonProblem, markup::PlaceholderContent};
 use toml::Spanned;
@@ -21,14 +21,14 @@ const MAX_SHOWN_COMMANDS: usize = 40;
 
 pub(super) fn check_searches(checker: &mut Checker<'_>, playthrough: &Playthrough) {
     let mut states_left = MAX_TOTAL_STATES;
-    for explore in &checker.lesson.explores {
+    for explore in &checker.lesson.proof_searches {
         check_search_text(checker, explore);
         if !checker.runs_searches() {
             continue;
         }
 
-        let Some(checkpoint) = playthrough.start_of(explore.from, checker.lesson) else { continue };
-        let start = playthrough.cluster_at(checkpoint.moment);
+        let Some(played_state) = playthrough.state_at(explore.start_point, checker.lesson) else { continue };
+        let start = playthrough.cluster_at(played_state.moment);
         match run_search(explore, &*start, checker.threads, states_left) {
             Ok((search, is_proved)) => {
                 states_left = states_left.saturating_sub(search.progress().states);
@@ -42,7 +42,7 @@ pub(super) fn check_searches(checker: &mut Checker<'_>, playthrough: &Playthroug
 }
 
 /// Notes a search that has proved its claim, and reports any other. `is_proved` is `None` if it was inconclusive.
-fn record_result(checker: &mut Checker<'_>, explore: &Explore, search: &Search, is_proved: Option<bool>) {
+fn record_result(checker: &mut Checker<'_>, explore: &ProofSearch, search: &Search, is_proved: Option<bool>) {
     let states = search.progress().states;
     let bounds = search.bounds_as_options();
     let error_key = match (is_proved, &explore.property) {
@@ -57,7 +57,7 @@ fn record_result(checker: &mut Checker<'_>, explore: &Explore, search: &Search, 
         (Some(false), SearchProperty::DeadEnd) => "check.explore-alive",
     };
 
-    let counterexample = search.commands();
+    let counterexample = search.found_commands();
     let error = Diagnostic::from_key(error_key)
         .with("states", states)
         .with("count", counterexample.len())
@@ -65,23 +65,23 @@ fn record_result(checker: &mut Checker<'_>, explore: &Explore, search: &Search, 
     let evidence = counterexample.iter().take(MAX_SHOWN_COMMANDS).map(ScriptCommand::to_string).collect();
     checker.push(|lesson| LessonProblem {
         evidence,
-        ..lesson.file.problem_inside(error_location(explore), 0, error)
+        ..lesson.file.problem_in_string(error_location(explore), 0, error)
     });
 }
 
 /// What an error about a search points at: its expression, or its id if it has none.
-fn error_location(explore: &Explore) -> &Spanned<String> {
+fn error_location(explore: &ProofSearch) -> &Spanned<String> {
     explore.expression().map_or(&explore.id, |expr| &expr.source)
 }
 
 /// Checks that the text of a search states the number of states and at least one bound, and mentions no bound that is
 /// unlimited.
-fn check_search_text(checker: &mut Checker<'_>, explore: &Explore) {
+fn check_search_text(checker: &mut Checker<'_>, explore: &ProofSearch) {
     let mut has_states = false;
     let mut has_bound = false;
     for (_, prose) in explore.text.all() {
         for placeholder in &prose.text.placeholders {
-            let PlaceholderContent::Number(name) = &placeholder.content else { continue };
+            let PlaceholderContent::SearchNumber(name) = &placeholder.content else { continue };
             if name == "states" {
                 has_states = true;
                 continue;
@@ -91,7 +91,7 @@ fn check_search_text(checker: &mut Checker<'_>, explore: &Explore) {
             has_bound = true;
             if name != "depth" && bound(&explore.bounds, name).is_none() {
                 let error = Diagnostic::about_word("check.explore-any", name);
-                checker.report_inside(&prose.source, placeholder.at.start, error);
+                checker.report_inside(&prose.source, placeholder.byte_range.start, error);
             }
         }
     }
@@ -101,7 +101,7 @@ fn check_search_text(checker: &mut Checker<'_>, explore: &Explore) {
         return;
     }
     let Some((_, first)) = explore.text.all().next() else { return };
-    let names = numbers(checker.lesson.setup.profile());
+    let names = search_number_names(checker.lesson.setup.profile());
     let bounded = names.filter(|name| *name != "states" && bound(&explore.bounds, name).is_some());
     let message = UiText::plain("check.explore-numbers").with("right", Datum::texts(bounded));
     checker.report(&first.source.span(), message);

@@ -2,7 +2,7 @@
 //! the diagram is explained, and each executable tutorial excerpt is executed.
 //!
 //! A *task* is something to read, to predict or to do. It consists of *beats*, each a few commands with a sentence that
-//! explains them. Playing the lesson gives a *checkpoint*, which is the state of the cluster, after each beat.
+//! explains them. Playing the lesson gives a *played state*, which is the state of the cluster, after each beat.
 
 use super::Checker;
 use super::mission::check_mission;
@@ -11,7 +11,7 @@ use crate::model::{AnyEnvelope, Datum, Diagnostic, ErrorKind, Event, Facts, Mess
 use crate::sim::Simulation;
 use crate::sim::history::HistoryReader;
 use crate::teaching::lesson::article::Excerpt;
-use crate::teaching::lesson::format::{Choice, SpannedExpr, Task, TaskKind};
+use crate::teaching::lesson::format::{AnswerOption, SpannedExpr, Task, TaskKind};
 use crate::teaching::lesson::playthrough::{PlayedTask, Playthrough};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -37,10 +37,10 @@ pub(super) fn check_tasks(checker: &mut Checker<'_>, playthrough: &Playthrough) 
         if played.has_all_beats_of(task) {
             match task.kind {
                 TaskKind::Predict => check_prediction(checker, task, played),
-                TaskKind::Act if checker.lesson.is_mission(index) => {
+                TaskKind::Exercise if checker.lesson.is_mission(index) => {
                     check_mission(checker, index, playthrough)
                 }
-                TaskKind::Act => check_exercise(checker, index, played, playthrough),
+                TaskKind::Exercise => check_exercise(checker, index, played, playthrough),
                 TaskKind::Read => {}
             }
         }
@@ -56,11 +56,11 @@ pub(super) fn check_tasks(checker: &mut Checker<'_>, playthrough: &Playthrough) 
 
 /// Exactly one option is true, and the others explain why they are not.
 fn check_prediction(checker: &mut Checker<'_>, task: &Task, played: &PlayedTask) {
-    let facts = &played.end().facts;
+    let facts = &played.end_state().facts;
     let mut right = Vec::new();
     let mut wrong = Vec::new();
     for option in &task.options {
-        match checker.holds(&option.holds, facts) {
+        match checker.holds(&option.correct_when, facts) {
             Some(true) => right.push(option),
             Some(false) => wrong.push(option),
             None => {}
@@ -77,11 +77,11 @@ fn check_prediction(checker: &mut Checker<'_>, task: &Task, played: &PlayedTask)
             UiText::plain("check.none-true").of_kind(ErrorKind::MissingPart).with("right", ids(&wrong)),
         ),
         [correct] => {
-            if !correct.why.is_empty() {
+            if !correct.why_wrong.is_empty() {
                 let error = Diagnostic::about_word("check.why-true", correct.id.get_ref());
                 checker.report_inside(&correct.id, 0, error);
             }
-            for option in wrong.iter().filter(|option| option.why.is_empty()) {
+            for option in wrong.iter().filter(|option| option.why_wrong.is_empty()) {
                 checker.report_inside(
                     &option.id,
                     0,
@@ -93,12 +93,12 @@ fn check_prediction(checker: &mut Checker<'_>, task: &Task, played: &PlayedTask)
         [.., last] => {
             let message =
                 UiText::plain("check.many-true").of_kind(ErrorKind::MissingPart).with("right", ids(&right));
-            checker.report_expr(&last.holds, facts, message);
+            checker.report_expr(&last.correct_when, facts, message);
         }
     }
 }
 
-fn ids(options: &[&Choice]) -> Datum {
+fn ids(options: &[&AnswerOption]) -> Datum {
     Datum::texts(options.iter().map(|option| option.id.get_ref()))
 }
 
@@ -107,27 +107,27 @@ fn ids(options: &[&Choice]) -> Datum {
 fn check_exercise(checker: &mut Checker<'_>, index: usize, played: &PlayedTask, playthrough: &Playthrough) {
     let lesson = checker.lesson;
     let task = &lesson.tasks[index];
-    let Some(first_condition) = task.expect.first() else { return };
+    let Some(first_condition) = task.win_conditions.first() else { return };
     let descriptions = &task.condition_texts;
     if descriptions.is_empty() {
         checker.report(&task.id.span(), UiText::plain("check.no-aim").of_kind(ErrorKind::MissingPart));
     }
 
-    let starts_solved = task.is_solved_in(&played.begin.facts);
+    let starts_solved = task.is_solved_in(&played.start_state.facts);
     // A goal has checks of its own for these mistakes.
     if task.goal.is_none() {
         if starts_solved {
             return checker.report_expr(
                 first_condition,
-                &played.begin.facts,
+                &played.start_state.facts,
                 UiText::plain("check.act-done"),
             );
         }
-        for condition in &task.expect {
-            if checker.holds(condition, &played.end().facts) == Some(false) {
+        for condition in &task.win_conditions {
+            if checker.holds(condition, &played.end_state().facts) == Some(false) {
                 return checker.report_expr(
                     condition,
-                    &played.end().facts,
+                    &played.end_state().facts,
                     UiText::plain("check.expect-false"),
                 );
             }
@@ -136,10 +136,12 @@ fn check_exercise(checker: &mut Checker<'_>, index: usize, played: &PlayedTask, 
         check_allow(checker, index);
     }
 
-    let start = playthrough.cluster_at(played.begin.moment);
+    let start = playthrough.cluster_at(played.start_state.moment);
     let orders = [DeliveryOrder::OldestFirst, DeliveryOrder::RepliesFirst];
     if !starts_solved
-        && orders.into_iter().any(|order| step_key_solves(task, lesson.avoid(index), start.fork(), order))
+        && orders
+            .into_iter()
+            .any(|order| step_key_solves(task, lesson.losing_condition(index), start.fork(), order))
     {
         checker.report(&task.id.span(), UiText::plain("check.act-by-space"));
     }
@@ -148,11 +150,11 @@ fn check_exercise(checker: &mut Checker<'_>, index: usize, played: &PlayedTask, 
 /// Checks that the solution of an exercise keeps to its `allow` list, if it has one.
 fn check_allow(checker: &mut Checker<'_>, index: usize) {
     let lesson = checker.lesson;
-    if lesson.listed_verbs(index).is_empty() {
+    if lesson.allowed_verbs(index).is_empty() {
         return;
     }
     for command in lesson.tasks[index].commands() {
-        if let Err(refusal) = lesson.allows(index, &command.command) {
+        if let Err(refusal) = lesson.check_allowed(index, &command.command) {
             checker.report(&command.source.span(), refusal);
         }
     }
@@ -161,13 +163,13 @@ fn check_allow(checker: &mut Checker<'_>, index: usize) {
 /// Checks that an exercise's `avoid` condition holds neither at its start nor before its solution has solved it.
 fn check_avoid(checker: &mut Checker<'_>, index: usize, played: &PlayedTask, playthrough: &Playthrough) {
     let lesson = checker.lesson;
-    let Some(avoid) = lesson.avoid(index) else { return };
-    if checker.holds(avoid, &played.begin.facts) == Some(true) {
-        return checker.report_expr(avoid, &played.begin.facts, UiText::plain("check.avoid-done"));
+    let Some(avoid) = lesson.losing_condition(index) else { return };
+    if checker.holds(avoid, &played.start_state.facts) == Some(true) {
+        return checker.report_expr(avoid, &played.start_state.facts, UiText::plain("check.avoid-done"));
     }
 
     let history = playthrough.run.history();
-    let (fork, path) = history.path_between(played.begin.moment, played.end().moment);
+    let (fork, path) = history.path_between(played.start_state.moment, played.end_state().moment);
     let mut reader = HistoryReader::new(history, fork);
     for moment in path {
         reader.move_to(history, moment);
@@ -225,15 +227,15 @@ fn next_deliverable(replies: &[Arc<dyn AnyEnvelope>], facts: &Facts) -> Option<M
 
 /// A beat without a sentence must not change the diagram.
 fn check_unexplained_change(checker: &mut Checker<'_>, task_index: usize, task: &Task, played: &PlayedTask) {
-    let show = checker.lesson.show(task_index);
-    for (index, (beat, checkpoint)) in task.beats.iter().zip(&played.after_beats).enumerate() {
+    let show = checker.lesson.visibility(task_index);
+    for (index, (beat, played_state)) in task.beats.iter().zip(&played.after_beats).enumerate() {
         let Some(first_command) = beat.commands.first() else { continue };
         if !beat.explanation.is_empty() {
             continue;
         }
 
-        let before = Diagram::of(&played.before(index).facts, show);
-        if !Diagram::of(&checkpoint.facts, show).same_state_as(&before) {
+        let before = Diagram::of(&played.state_before_beat(index).facts, show);
+        if !Diagram::of(&played_state.facts, show).same_state_as(&before) {
             checker.report(
                 &first_command.source.span(),
                 UiText::plain("check.silent").of_kind(ErrorKind::MissingPart),
@@ -245,13 +247,13 @@ fn check_unexplained_change(checker: &mut Checker<'_>, task_index: usize, task: 
 /// Checks that the run executes a line of each executable excerpt. Otherwise nothing in it would ever be highlighted.
 fn check_excerpts(checker: &mut Checker<'_>, playthrough: &Playthrough) {
     let lesson = checker.lesson;
-    let quotes = lesson.tasks.iter().filter_map(|task| task.article.as_ref()).chain(&lesson.article);
+    let quotes = lesson.tasks.iter().filter_map(|task| task.excerpt.as_ref()).chain(&lesson.excerpt);
     let mut seen = BTreeSet::new();
     for quote in quotes {
         let is_first_use = seen.insert(quote.excerpt.name);
-        if is_first_use && quote.excerpt.can_run() && !is_executed(quote.excerpt, playthrough) {
+        if is_first_use && quote.excerpt.is_executed_by_bug() && !is_executed(quote.excerpt, playthrough) {
             let error = Diagnostic::about_word("check.article-unmarked", quote.excerpt.name);
-            checker.report_inside(&quote.source, 0, error);
+            checker.report_inside(&quote.spanned_name, 0, error);
         }
     }
 }

@@ -52,14 +52,14 @@ impl MaskedText {
             mask_reference(&mut bytes, source, reference);
         }
         for placeholder in &text.placeholders {
-            bytes[placeholder.at.clone()].fill(MASK);
+            bytes[placeholder.byte_range.clone()].fill(MASK);
         }
         for number in list_numbers(source) {
             bytes[number].fill(MASK);
         }
 
         let exempt = text.references.iter().filter(|reference| reference.id == OK);
-        let exempt = exempt.map(|reference| reference.at.clone()).collect();
+        let exempt = exempt.map(|reference| reference.byte_range.clone()).collect();
         MaskedText { text: String::from_utf8(bytes).unwrap_or_default(), exempt }
     }
 
@@ -68,7 +68,7 @@ impl MaskedText {
     }
 
     /// The numbers that are written out although no command of the lesson has them.
-    pub fn unknown_numbers(&self, literals: &Literals) -> Vec<Finding> {
+    pub fn hard_coded_numbers(&self, literals: &Literals) -> Vec<Finding> {
         let mut findings = Vec::new();
         for range in numbers(&self.text) {
             let number = &self.text[range.clone()];
@@ -81,7 +81,7 @@ impl MaskedText {
     }
 
     /// The first mention of each color, unless it is a value that a client proposes.
-    pub fn colors(&self, language: Language, literals: &Literals) -> Vec<Finding> {
+    pub fn color_mentions(&self, language: Language, literals: &Literals) -> Vec<Finding> {
         let Some((_, names)) = COLORS.into_iter().find(|(known, _)| *known == language) else {
             return Vec::new();
         };
@@ -116,7 +116,7 @@ impl MaskedText {
 /// Masks a reference in the bytes of a source text. Of `[[id|words]]`, the words stay visible. Any other reference is
 /// masked as a whole.
 fn mask_reference(bytes: &mut [u8], source: &str, reference: &Reference) {
-    let Range { start, end } = reference.at;
+    let Range { start, end } = reference.byte_range;
     let words_start = match source[start..end].find('|') {
         Some(bar) if !reference.is_source => start + bar + 1,
         _ => end,

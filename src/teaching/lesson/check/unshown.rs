@@ -67,7 +67,7 @@ pub fn warnings(lesson: &Arc<Lesson>) -> Vec<LessonProblem> {
         for (language, prose) in texts {
             for &part in Part::VARIANTS {
                 if let Some(byte) = first_unshown_mention(&runner, prose, part, language.catalog()) {
-                    warnings.push(lesson.file.problem_inside(&prose.source, byte, part.warning()));
+                    warnings.push(lesson.file.problem_in_string(&prose.source, byte, part.warning()));
                 }
             }
         }
@@ -78,7 +78,7 @@ pub fn warnings(lesson: &Arc<Lesson>) -> Vec<LessonProblem> {
 
 /// The texts of a task, except for its hints and the descriptions of its conditions.
 fn texts(task: &Task) -> impl Iterator<Item = &Translated<Prose>> {
-    let options = task.options.iter().flat_map(|option| [&option.text, &option.why]);
+    let options = task.options.iter().flat_map(|option| [&option.text, &option.why_wrong]);
     [&task.text, &task.conclusion]
         .into_iter()
         .chain(task.beats.iter().map(|beat| &beat.explanation))
@@ -98,7 +98,7 @@ fn first_unshown_mention(
     for word in catalog.get(part.names_key()).split_whitespace() {
         for byte in occurrences(source, word) {
             let is_in_placeholder =
-                prose.text.placeholders.iter().any(|placeholder| placeholder.at.contains(&byte));
+                prose.text.placeholders.iter().any(|placeholder| placeholder.byte_range.contains(&byte));
             let quoted_name = quoted_beside(source, byte, word);
             if !is_in_placeholder && !shows(runner, part, quoted_name, catalog) {
                 mentions.push(byte);
@@ -116,21 +116,22 @@ fn shows(runner: &Runner, part: Part, name: Option<&str>, catalog: &MessageCatal
             let has_markdown_table =
                 task_texts.any(|text| text.source().lines().any(|line| line.starts_with('|')));
             let prefix = name.unwrap_or_default();
-            has_markdown_table || runner.headings(catalog).iter().any(|heading| heading.starts_with(prefix))
+            has_markdown_table
+                || runner.table_headings(catalog).iter().any(|heading| heading.starts_with(prefix))
         }
         Part::Timer => runner.lesson().tasks[runner.position().task].shows_timeouts,
         Part::Timeline => task_texts.any(Text::has_timeline),
         // The word “line” names a link of the map, but beside a tutorial excerpt it means a line of code.
-        Part::Map => runner.lesson().quote(runner.position().task).is_some() || has_map(runner),
+        Part::Map => runner.lesson().excerpt_of_task(runner.position().task).is_some() || has_map(runner),
         // An exercise can be solved in the lab.
-        Part::Lab => runner.task().kind == TaskKind::Act,
+        Part::Lab => runner.task().kind == TaskKind::Exercise,
     }
 }
 
 /// Whether the nodes are drawn with their links, even on a phone.
 fn has_map(runner: &Runner) -> bool {
     let boards = runner.diagram_layout(PHONE_PICTURE, &[]).boards;
-    boards.iter().all(|board| board.fit >= Fit::Messages)
+    boards.iter().all(|board| board.fit >= Fit::OneMessageRow)
 }
 
 /// The positions of a word, in any case, except inside a longer word. Chinese has no spaces between words.

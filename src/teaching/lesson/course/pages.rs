@@ -5,7 +5,7 @@ use crate::teaching::lesson::markup::Block;
 use crate::teaching::lesson::sheet::{SheetItem, TextRole};
 
 /// The text above the choice between the parts.
-pub(crate) fn choice(catalog: &MessageCatalog) -> Vec<SheetItem> {
+pub(crate) fn part_choice_page(catalog: &MessageCatalog) -> Vec<SheetItem> {
     vec![
         SheetItem::plain(TextRole::Important, catalog.get("course.choose")),
         SheetItem::plain(TextRole::Explanation, catalog.get("course.about-choice")),
@@ -13,7 +13,7 @@ pub(crate) fn choice(catalog: &MessageCatalog) -> Vec<SheetItem> {
 }
 
 /// The text of the closing page: the sentence with the score, and the safety arguments of Raft and Paxos side by side.
-pub(crate) fn closing(completion: String, catalog: &MessageCatalog) -> Vec<SheetItem> {
+pub(crate) fn closing_page(completion: String, catalog: &MessageCatalog) -> Vec<SheetItem> {
     // The catalog has one line for each row of the table, with `|` between its cells.
     let mut table = Vec::new();
     for (index, row) in catalog.get("course.comparison").lines().enumerate() {

@@ -33,7 +33,7 @@ pub(super) struct Passage {
     pub document: usize,
     pub role: Role,
     /// The number of its words, without fillers.
-    pub length: usize,
+    pub word_count: usize,
 }
 
 /// A word, and where it occurs.
@@ -90,16 +90,16 @@ impl Index {
             documents.truncate(MAX_NUMBER - passages.len());
             let numbers: String = (passages.len()..).take(documents.len()).map(encode).collect();
 
-            let mut length = 0;
+            let mut word_count = 0;
             for word in words::split(&text) {
                 let is_filler = words::is_filler(&word);
-                length += usize::from(!is_filler);
+                word_count += usize::from(!is_filler);
                 // Fillers tell similar names and questions apart, and are useless elsewhere.
                 if !is_filler || matches!(role, Role::Name | Role::Question) {
                     occurrences.entry(word).or_default().push_str(&numbers);
                 }
             }
-            passages.extend(documents.into_iter().map(|document| Passage { document, role, length }));
+            passages.extend(documents.into_iter().map(|document| Passage { document, role, word_count }));
         }
 
         let words = occurrences.into_iter();
@@ -128,7 +128,7 @@ impl Index {
     pub(super) fn write(&self) -> String {
         let mut text = String::new();
         for passage in &self.passages {
-            text.extend([passage.document, passage.role as usize, passage.length].map(encode));
+            text.extend([passage.document, passage.role as usize, passage.word_count].map(encode));
         }
         for Postings { word, occurrences } in &self.words {
             text += &format!("\n{word} {occurrences}");
@@ -141,10 +141,10 @@ impl Index {
         let mut lines = text.split('\n');
         let numbers: Vec<usize> = lines.next().unwrap_or_default().chars().map(decode).collect();
         let (triples, _) = numbers.as_chunks();
-        let passages = triples.iter().map(|&[document, role, length]| Passage {
+        let passages = triples.iter().map(|&[document, role, word_count]| Passage {
             document,
             role: Role::ALL[role],
-            length,
+            word_count,
         });
 
         let words = lines.filter_map(|line| line.split_once(' '));

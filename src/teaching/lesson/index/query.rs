@@ -22,7 +22,7 @@ const LONGER_WORD: f32 = 0.3;
 #[derive(Debug)]
 pub(super) struct Term {
     /// Each word that it may mean, and how much that counts, up to 1.
-    pub meanings: BTreeMap<String, f32>,
+    pub weighted_meanings: BTreeMap<String, f32>,
     pub is_filler: bool,
     /// Whether the vocabulary lists it as a word of the subject.
     pub is_technical: bool,
@@ -42,7 +42,7 @@ pub(super) fn terms(query: &str, indexes: &[&Index]) -> Vec<Term> {
         }
 
         let is_filler = words::is_filler(word) && !has_only_fillers;
-        let mut term = Term { meanings: BTreeMap::new(), is_filler, is_technical: false };
+        let mut term = Term { weighted_meanings: BTreeMap::new(), is_filler, is_technical: false };
         if is_filler {
             term.add(word, SAME);
         } else {
@@ -59,7 +59,7 @@ pub(super) fn terms(query: &str, indexes: &[&Index]) -> Vec<Term> {
 
 impl Term {
     fn add(&mut self, word: &str, weight: f32) {
-        let known = self.meanings.entry(word.into()).or_default();
+        let known = self.weighted_meanings.entry(word.into()).or_default();
         *known = known.max(weight);
     }
 }
@@ -71,7 +71,7 @@ fn stem(word: &str) -> Cow<'_, str> {
 /// The terms that the vocabulary gives for a word in exactly this form.
 fn synonyms(word: &str) -> impl Iterator<Item = &'static str> {
     let entries = words::vocabulary(word).take_while(move |entry| entry.word == word);
-    entries.flat_map(|entry| entry.terms.split_ascii_whitespace())
+    entries.flat_map(|entry| entry.stands_for.split_ascii_whitespace())
 }
 
 /// The words of the vocabulary and of some indexes.
@@ -100,7 +100,7 @@ impl<'a> Dictionary<'a> {
             }
         }
 
-        if term.meanings.is_empty() {
+        if term.weighted_meanings.is_empty() {
             for correction in self.corrections(word) {
                 self.add_meanings(correction, GUESS, term);
             }

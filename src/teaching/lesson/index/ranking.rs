@@ -23,9 +23,9 @@ pub(super) struct Hit {
     pub document: usize,
     pub score: f32,
     /// The share of the query that the document has, up to 1.
-    pub share: f32,
+    pub query_coverage: f32,
     /// Whether one of its names has every term.
-    pub is_named: bool,
+    pub name_matches_all_terms: bool,
 }
 
 /// What a passage has of a query.
@@ -50,7 +50,7 @@ impl Uses {
         let mut closest = vec![0.0_f32; index.passages.len()];
         let mut numbers = Vec::new();
 
-        for (word, &weight) in &term.meanings {
+        for (word, &weight) in &term.weighted_meanings {
             let Some(postings) = index.postings(word) else { continue };
             for number in postings.passages() {
                 let passage = index.passages[number];
@@ -93,7 +93,7 @@ pub(super) fn weight(term: &Term, lessons: &Index) -> f32 {
 pub(super) fn hits(terms: &[(Term, f32)], index: &Index) -> Vec<Hit> {
     let subject = || terms.iter().filter(|(term, _)| !term.is_filler);
     let subject_terms = subject().count();
-    let meaningful = subject().filter(|(term, _)| !term.meanings.is_empty());
+    let meaningful = subject().filter(|(term, _)| !term.weighted_meanings.is_empty());
     let total_weight: f32 = meaningful.map(|(_, weight)| weight).sum();
 
     let mut hits: Vec<Hit> =
@@ -108,7 +108,7 @@ pub(super) fn hits(terms: &[(Term, f32)], index: &Index) -> Vec<Hit> {
         for (hit, extent) in hits.iter_mut().zip(uses.documents) {
             if extent > 0.0 && !term.is_filler {
                 hit.score += weight * extent;
-                hit.share += weight / total_weight;
+                hit.query_coverage += weight / total_weight;
             }
         }
     }
@@ -116,7 +116,7 @@ pub(super) fn hits(terms: &[(Term, f32)], index: &Index) -> Vec<Hit> {
     let mut best_passages = vec![0.0_f32; index.documents];
     for (passage, overlap) in index.passages.iter().zip(overlaps).filter(|(_, overlap)| overlap.terms > 0) {
         let has_all_terms = overlap.terms == subject_terms;
-        hits[passage.document].is_named |= has_all_terms && passage.role == Role::Name;
+        hits[passage.document].name_matches_all_terms |= has_all_terms && passage.role == Role::Name;
 
         let best = &mut best_passages[passage.document];
         *best = best.max(overlap.weight * likeness(passage, overlap, has_all_terms));
@@ -125,15 +125,15 @@ pub(super) fn hits(terms: &[(Term, f32)], index: &Index) -> Vec<Hit> {
     for (hit, best_passage) in hits.iter_mut().zip(best_passages) {
         hit.score += BEST_PASSAGE * best_passage;
     }
-    hits.retain(|hit| hit.share > 0.0);
+    hits.retain(|hit| hit.query_coverage > 0.0);
     hits
 }
 
 /// How much the terms in a passage count. They count less if the passage is mostly about something else.
 fn likeness(passage: &Passage, overlap: Overlap, has_all_terms: bool) -> f32 {
-    let coverage = overlap.terms as f32 / passage.length.max(overlap.terms) as f32;
+    let coverage = overlap.terms as f32 / passage.word_count.max(overlap.terms) as f32;
     match passage.role {
-        Role::Name if has_all_terms && overlap.terms >= passage.length => EXACT_NAME,
+        Role::Name if has_all_terms && overlap.terms >= passage.word_count => EXACT_NAME,
         Role::Name => 0.2 + 0.8 * coverage * coverage,
         Role::Question => 0.45 + 0.55 * coverage,
         Role::Summary => 0.25 + 0.5 * coverage,

@@ -13,7 +13,7 @@ const LETTERS_BEFORE_NUMBER: usize = 3;
 pub(super) struct Entry {
     pub word: &'static str,
     /// The terms that the word stands for, with spaces between them. A filler stands for none.
-    pub terms: &'static str,
+    pub stands_for: &'static str,
 }
 
 static VOCABULARY: LazyLock<Vec<Entry>> = LazyLock::new(|| {
@@ -23,7 +23,7 @@ static VOCABULARY: LazyLock<Vec<Entry>> = LazyLock::new(|| {
     for line in lines.filter(|line| !line.starts_with('#')) {
         let (terms, everyday_words) = line.split_once('<').unwrap_or((line, ""));
         let words = terms.split_ascii_whitespace().chain(everyday_words.split_ascii_whitespace());
-        entries.extend(words.map(|word| Entry { word, terms }));
+        entries.extend(words.map(|word| Entry { word, stands_for: terms }));
     }
     entries.sort_unstable_by(|one, other| one.word.cmp(other.word));
     entries
@@ -38,7 +38,7 @@ pub(super) fn vocabulary(prefix: &str) -> impl Iterator<Item = &'static Entry> {
 
 /// Whether a word says nothing about the subject of a question, like "why" or "please".
 pub(super) fn is_filler(word: &str) -> bool {
-    vocabulary(word).next().is_some_and(|entry| entry.word == word && entry.terms.is_empty())
+    vocabulary(word).next().is_some_and(|entry| entry.word == word && entry.stands_for.is_empty())
 }
 
 pub(super) fn is_chinese(ch: char) -> bool {

@@ -1,7 +1,7 @@
 //! The author's solution of a mission, as scripts that can be tried in a learner's cluster.
 //!
 //! The learner may have another leader than the author, or have killed other nodes. So each command of a [`Solution`]
-//! comes with the [`Cast`] of the state before it, by which the author's nodes are paired with the learner's.
+//! comes with the [`NodesByRole`] of the state before it, by which the author's nodes are paired with the learner's.
 
 use crate::model::{Event, NodeFacts, NodeId, NodeSet, PartitionGroups};
 use crate::session::Session;
@@ -15,15 +15,15 @@ pub(super) type Script = Vec<ScriptCommand>;
 
 /// The nodes in the order of their roles: from those that are down or behind, to the newest leader.
 #[derive(Clone)]
-pub(super) struct Cast(Vec<NodeId>);
+pub(super) struct NodesByRole(Vec<NodeId>);
 
-impl Cast {
-    pub fn of_learner(sim: &dyn Simulation) -> Cast {
-        Cast::with_victims(sim, NodeSet::default())
+impl NodesByRole {
+    pub fn of_learner(sim: &dyn Simulation) -> NodesByRole {
+        NodesByRole::with_victims(sim, NodeSet::default())
     }
 
     /// Among equal nodes, the `victims` that the author kills come first, where the learner has those that are down.
-    fn with_victims(sim: &dyn Simulation, victims: NodeSet) -> Cast {
+    fn with_victims(sim: &dyn Simulation, victims: NodeSet) -> NodesByRole {
         let rank = |node: &NodeFacts| {
             let last_index = node.log().map(|log| log.last_index());
             (node.activity() as u8, node.epoch, last_index, !victims.contains(node.id))
@@ -31,11 +31,11 @@ impl Cast {
 
         let mut nodes = sim.facts().nodes;
         nodes.sort_by_cached_key(rank);
-        Cast(nodes.iter().map(|node| node.id).collect())
+        NodesByRole(nodes.iter().map(|node| node.id).collect())
     }
 
     /// The node that has the same place in another cast.
-    fn counterpart(&self, node: NodeId, other: &Cast) -> NodeId {
+    fn counterpart(&self, node: NodeId, other: &NodesByRole) -> NodeId {
         let place = self.0.iter().position(|own| *own == node);
         place.and_then(|place| other.0.get(place)).copied().unwrap_or(node)
     }
@@ -46,12 +46,12 @@ impl Cast {
 pub(super) struct Solution {
     pub script: Script,
     /// The cast before each command.
-    casts: Vec<Cast>,
+    casts: Vec<NodesByRole>,
 }
 
 impl Solution {
     /// One solution for each ending, which is where the author goes back. `run` is at the start of the mission.
-    pub fn all_of(task: &Task, mut run: Session) -> Vec<Solution> {
+    pub fn one_per_ending(task: &Task, mut run: Session) -> Vec<Solution> {
         let start = run.history().cursor();
         let mut endings = Vec::new();
         let mut settled = BTreeMap::new();
@@ -94,15 +94,15 @@ impl Solution {
             let Some(moment) = history.moment(id) else { continue };
             let is_settled = settled.get(&id).is_some_and(|last| history.is_ancestor(*last, ending));
             let command = if is_settled { ScriptCommand::Settle } else { moment.command.clone() };
-            solution.push(command, || Cast::with_victims(reader.cluster(), victims));
+            solution.push(command, || NodesByRole::with_victims(reader.cluster(), victims));
             reader.move_to(history, id);
         }
-        solution.push(ScriptCommand::Settle, || Cast::with_victims(reader.cluster(), victims));
+        solution.push(ScriptCommand::Settle, || NodesByRole::with_victims(reader.cluster(), victims));
         solution
     }
 
     /// Adds a command, unless it would repeat a `settle`.
-    fn push(&mut self, command: ScriptCommand, cast: impl FnOnce() -> Cast) {
+    fn push(&mut self, command: ScriptCommand, cast: impl FnOnce() -> NodesByRole) {
         if command != ScriptCommand::Settle || self.script.last() != Some(&command) {
             self.script.push(command);
             self.casts.push(cast());
@@ -110,7 +110,7 @@ impl Solution {
     }
 
     /// A solution in which all messages arrive wherever this one delivers or drops some. `None` if it never does.
-    pub fn with_all_arriving(&self) -> Option<Solution> {
+    pub fn with_all_messages_delivered(&self) -> Option<Solution> {
         if !self.script.iter().any(|command| matches!(command, ScriptCommand::Message(..))) {
             return None;
         }
@@ -123,12 +123,12 @@ impl Solution {
     }
 
     /// The solution twice in a row.
-    pub fn doubled(&self) -> Solution {
+    pub fn repeated_twice(&self) -> Solution {
         Solution { script: [self.script.as_slice(); 2].concat(), casts: [self.casts.as_slice(); 2].concat() }
     }
 
     /// The commands from this index on, with the learner's nodes in the roles of the author's.
-    pub fn recast_suffix(&self, first: usize, learner: &Cast) -> Script {
+    pub fn suffix_for_learner_nodes(&self, first: usize, learner: &NodesByRole) -> Script {
         let mut suffix = self.script[first..].to_vec();
         for command in &mut suffix {
             rename_nodes(command, |node| self.casts[first].counterpart(node, learner));

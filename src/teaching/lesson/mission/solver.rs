@@ -9,7 +9,7 @@
 //! requests and timeouts that it can do without.
 
 use super::MissionProgress;
-use super::solution::{Cast, Script, Solution, all_arriving};
+use super::solution::{NodesByRole, Script, Solution, all_arriving};
 use crate::model::Event;
 use crate::session::Session;
 use crate::sim::Simulation;
@@ -48,25 +48,27 @@ pub(crate) struct WinningScript {
 pub(crate) enum Suggestion {
     Move(Event),
     /// Let all messages arrive, beginning with this event.
-    Arrivals(Event),
+    DeliverAll(Event),
     GoBack(MomentId),
 }
 
 impl WinningScript {
     /// Whether the way leads to another ending than the goal that the learner is working on.
     pub fn is_for_other_ending(&self, progress: &MissionProgress) -> bool {
-        progress.ending_of(progress.current_goal()) != self.ending
+        progress.last_goal_of_same_ending(progress.current_goal()) != self.ending
     }
 
     /// The next move, if the run has followed the way so far and its ending is still new.
     pub fn next_move(&self, history: &History, progress: &MissionProgress) -> Option<Suggestion> {
         let (event, command) = self.next_step(history, progress)?;
         let is_arrival = lets_all_arrive(&self.script[*command]);
-        Some(if is_arrival { Suggestion::Arrivals(event.clone()) } else { Suggestion::Move(event.clone()) })
+        Some(if is_arrival { Suggestion::DeliverAll(event.clone()) } else { Suggestion::Move(event.clone()) })
     }
 
     fn next_step(&self, history: &History, progress: &MissionProgress) -> Option<&(Event, usize)> {
-        if progress.kept_goals() != self.kept_goals || !history.is_ancestor(self.from, history.cursor()) {
+        if progress.goals_kept_after_undo() != self.kept_goals
+            || !history.is_ancestor(self.from, history.cursor())
+        {
             return None;
         }
 
@@ -78,7 +80,7 @@ impl WinningScript {
 
     /// The rest of the way with these arrivals in place of its next command, if it still reaches its ending. Unless they
     /// leave no message that can arrive, they must reach it by themselves.
-    pub fn with_arrivals(
+    pub fn with_deliveries_instead(
         &self,
         arrivals: &[Event],
         are_all: bool,
@@ -93,7 +95,7 @@ impl WinningScript {
     }
 
     /// The rest of the way with this move in place of its next command, if it still reaches its ending.
-    pub fn with_move(
+    pub fn with_move_instead(
         &self,
         event: Event,
         run: &Session,
@@ -147,7 +149,7 @@ impl Position {
 }
 
 /// Starts a search from the learner's run, which `progress` has followed. `new_run` is at the start of the mission.
-pub(crate) fn find(
+pub(crate) fn find_winning_script(
     lesson: Arc<Lesson>,
     task: usize,
     new_run: Session,
@@ -158,12 +160,12 @@ pub(crate) fn find(
     let present = Position::at_end_of(run);
     let earlier = phase_starts(history, progress.start);
     let start = Position::new(progress.start, new_run.cluster().fork());
-    let solutions = Solution::all_of(&lesson.tasks[task], new_run);
-    let is_missed = progress.miss(&run.facts()).is_some();
+    let solutions = Solution::one_per_ending(&lesson.tasks[task], new_run);
+    let is_missed = progress.met_losing_condition(&run.facts()).is_some();
     let progress = progress.clone();
 
     async move {
-        let conditions = &lesson.tasks[task].expect;
+        let conditions = &lesson.tasks[task].win_conditions;
         let mut search = Search::new(conditions, progress, &solutions);
         let way = if is_missed && let Some(way) = search.go_back(&earlier, &start).await {
             way
@@ -235,7 +237,7 @@ impl<'a> Search<'a> {
         if !way.is_for_other_ending(&self.progress) {
             return way;
         }
-        self.aim_at(self.progress.ending_of(self.progress.current_goal()));
+        self.aim_at(self.progress.last_goal_of_same_ending(self.progress.current_goal()));
         self.try_present(present).await.unwrap_or(way)
     }
 
@@ -263,7 +265,8 @@ impl<'a> Search<'a> {
         }
 
         // The solution may deliver and drop the messages of other nodes than those that the learner has left running.
-        let settled: Vec<Solution> = self.solutions.iter().filter_map(Solution::with_all_arriving).collect();
+        let settled: Vec<Solution> =
+            self.solutions.iter().filter_map(Solution::with_all_messages_delivered).collect();
         if let Some(way) = self.try_suffixes(present, &[], &settled).await {
             return Some(way);
         }
@@ -277,14 +280,14 @@ impl<'a> Search<'a> {
         }
 
         // The first attempt at an election may only catch up with the term.
-        let doubled: Vec<Solution> = self.solutions.iter().map(Solution::doubled).collect();
+        let doubled: Vec<Solution> = self.solutions.iter().map(Solution::repeated_twice).collect();
         self.try_suffixes(present, &restarts, &doubled).await
     }
 
     /// Tries the earlier states from the latest, except those with a miss. The start has no limit on events.
     async fn go_back(&mut self, earlier: &[Position], start: &Position) -> Option<WinningScript> {
         for position in earlier.iter().rev() {
-            let is_missed = self.progress_at(position).miss(&position.sim.facts()).is_some();
+            let is_missed = self.progress_at(position).met_losing_condition(&position.sim.facts()).is_some();
             if !is_missed && let Some(way) = self.try_suffixes(position, &[], self.solutions).await {
                 return Some(way);
             }
@@ -305,7 +308,7 @@ impl<'a> Search<'a> {
         solutions: &[Solution],
     ) -> Option<WinningScript> {
         // At the start, the hints and the lesson's texts speak of the same nodes.
-        let cast = (from.moment != self.progress.start).then(|| Cast::of_learner(&*from.sim));
+        let cast = (from.moment != self.progress.start).then(|| NodesByRole::of_learner(&*from.sim));
 
         for solution in solutions {
             for first in (0..solution.script.len()).rev() {
@@ -318,7 +321,7 @@ impl<'a> Search<'a> {
                     return Some(way);
                 }
 
-                let recast = cast.as_ref().map(|cast| solution.recast_suffix(first, cast));
+                let recast = cast.as_ref().map(|cast| solution.suffix_for_learner_nodes(first, cast));
                 if let Some(recast) = recast.filter(|recast| recast != suffix)
                     && let Some(way) = self.try_recast_script(from, &[opening, &recast].concat()).await
                 {
@@ -378,13 +381,13 @@ impl<'a> Search<'a> {
     async fn try_script(&mut self, from: &Position, script: &[ScriptCommand]) -> Option<WinningScript> {
         let mut sim = from.sim.fork();
         let mut progress = self.progress_at(from);
-        let had_early_ending = progress.has_early_ending;
+        let had_early_ending = progress.has_second_ending_early;
         let mut way = WinningScript {
             from: from.moment,
             script: Vec::new(),
             steps: Vec::new(),
-            kept_goals: progress.kept_goals(),
-            ending: progress.ending_of(progress.reached),
+            kept_goals: progress.goals_kept_after_undo(),
+            ending: progress.last_goal_of_same_ending(progress.goals_reached),
         };
 
         for command in with_healing(script) {
@@ -411,12 +414,12 @@ impl<'a> Search<'a> {
 
                 let facts = sim.facts();
                 if progress.reaches_ending(&facts, self.conditions) {
-                    if progress.has_early_ending != had_early_ending {
+                    if progress.has_second_ending_early != had_early_ending {
                         way.ending = self.conditions.len() - 1;
                     }
                     return self.ending.is_none_or(|wanted| wanted == way.ending).then_some(way);
                 }
-                if progress.miss(&facts).is_some() {
+                if progress.met_losing_condition(&facts).is_some() {
                     return None;
                 }
                 if !lets_all_arrive(command) {

@@ -19,20 +19,20 @@ use std::ops::Range;
 pub(super) struct PlayedCommand<'a> {
     pub command: &'a SpannedCommand,
     /// The moments that it created.
-    pub created: Range<MomentId>,
+    pub created_moments: Range<MomentId>,
     /// The current moment after it.
-    pub after: MomentId,
+    pub moment_after: MomentId,
 }
 
 /// The moments of the twin in one task.
 #[derive(Debug)]
 pub(in crate::teaching::lesson) struct PlayedTwin {
     /// The index of its run among the twins of the lesson.
-    pub run: usize,
+    pub run_index: usize,
     /// The moment before the task's `start` commands.
-    pub before_start: MomentId,
+    pub before_setup: MomentId,
     /// The moment of the first page, and the one after each beat.
-    pub moments: Vec<MomentId>,
+    pub page_moments: Vec<MomentId>,
 }
 
 #[derive(Debug)]
@@ -55,7 +55,7 @@ impl<'a> Twin<'a> {
     }
 
     /// Repeats a command of the main run. Fails only if the command exceeds the budget.
-    pub fn repeat(
+    pub fn mirror_command(
         &mut self,
         played: &PlayedCommand<'_>,
         budget: &mut Budget,
@@ -64,17 +64,17 @@ impl<'a> Twin<'a> {
         let moment_before = self.run.history().cursor();
         let first_new_moment = self.run.history().len() + 1;
         // Earlier moments of the main run that have no counterpart belong to another branch.
-        self.counterparts.resize(played.created.start, moment_before);
+        self.counterparts.resize(played.created_moments.start, moment_before);
 
         match &played.command.command {
             ScriptCommand::Event(Event::InjectBug(_) | Event::FixBug(_)) | ScriptCommand::Expect(_) => {}
-            ScriptCommand::Back(_) | ScriptCommand::Goto(_) => self.go_to_counterpart(played.after),
+            ScriptCommand::Back(_) | ScriptCommand::Goto(_) => self.go_to_counterpart(played.moment_after),
             command => {
                 // Any other error means that the command is impossible in the twin, which skips it.
                 if let Err(CommandError::Invalid(error)) = budget.run(&mut self.run, command)
                     && error.is(ErrorKind::OverBudget)
                 {
-                    return Err(file.problem_inside(&played.command.source, 0, error));
+                    return Err(file.problem_in_string(&played.command.source, 0, error));
                 }
             }
         }
@@ -82,7 +82,7 @@ impl<'a> Twin<'a> {
         // Pair the new moments of both runs in order. If the twin has created fewer, its last one is used again.
         let last_moment = self.run.history().len();
         let has_new_moments = last_moment >= first_new_moment;
-        for offset in 0..played.created.len() {
+        for offset in 0..played.created_moments.len() {
             let counterpart =
                 if has_new_moments { (first_new_moment + offset).min(last_moment) } else { moment_before };
             self.counterparts.push(counterpart);

@@ -1,12 +1,12 @@
 //! Parses the settings of a lesson's cluster, and what a task may show beside it: a twin run or a tutorial excerpt.
 
-use super::fields::{Fields, ListByLanguage, SpannedText};
+use super::fields::{ListByLanguage, SpannedText, TomlFields};
 use super::{LessonReader, Limit};
 use crate::catalog::{self, Setup};
 use crate::model::{Diagnostic, UiText};
 use crate::sim::parse;
 use crate::teaching::lesson::article;
-use crate::teaching::lesson::format::{Quote, TwinSpec};
+use crate::teaching::lesson::format::{ExcerptReference, TwinSpec};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use toml::{Spanned, Value};
@@ -16,7 +16,7 @@ const TWINS: Limit = Limit { error_key: "lesson.twins", max: 16 };
 
 impl LessonReader {
     /// Applies the settings in `[cluster]` other than the protocol, the size and the seed.
-    pub(super) fn read_cluster_settings(&mut self, cluster: &mut Fields<'_>) {
+    pub(super) fn read_cluster_settings(&mut self, cluster: &mut TomlFields<'_>) {
         if let Some(trace) = cluster.optional::<Option<SpannedText>>("trace") {
             let recording = catalog::TraceReader::parse("trace", trace.get_ref()).map_err(|(_, error)| error);
             let setup = recording.and_then(|recording| Setup::of_recording(Arc::new(recording)));
@@ -31,7 +31,7 @@ impl LessonReader {
 
         for name in cluster.optional::<Vec<SpannedText>>("broken") {
             if let Err(error) = self.setup.set("break", name.get_ref()) {
-                self.report_fatal(|file| file.problem_inside(&name, 0, error));
+                self.report_fatal(|file| file.problem_in_string(&name, 0, error));
             }
         }
         for (name, value) in cluster.optional::<BTreeMap<SpannedText, SpannedText>>("options") {
@@ -51,7 +51,7 @@ impl LessonReader {
     }
 
     /// Parses the twin, if the table has one: either a `cluster` command or a list of bugs.
-    pub(super) fn read_twin(&mut self, fields: &mut Fields<'_>) -> Option<TwinSpec> {
+    pub(super) fn read_twin(&mut self, fields: &mut TomlFields<'_>) -> Option<TwinSpec> {
         // Both fields are taken first, so that `sides` never counts as unknown.
         let twin: Option<Spanned<Value>> = fields.optional("twin");
         let sides: ListByLanguage = fields.optional("sides");
@@ -74,7 +74,7 @@ impl LessonReader {
             _ => Err(invalid_twin()),
         };
         let setup = self.ok_or_report(twin.span().start, result)?;
-        Some(TwinSpec { setup, sides })
+        Some(TwinSpec { setup, run_names: sides })
     }
 
     /// The cluster that a `cluster` command describes. Unless it names a protocol, it has that of the lesson.
@@ -100,11 +100,11 @@ impl LessonReader {
     }
 
     /// Parses the name of a tutorial excerpt.
-    pub(super) fn read_quote(&mut self, fields: &mut Fields<'_>) -> Option<Quote> {
-        let source = fields.optional::<Option<SpannedText>>("article")?;
-        let excerpts: Vec<_> = article::of(self.grammar.profile.name).collect();
-        let excerpt = self.look_up(&source, &excerpts)?;
-        Some(Quote { excerpt, source })
+    pub(super) fn read_quote(&mut self, fields: &mut TomlFields<'_>) -> Option<ExcerptReference> {
+        let spanned_name = fields.optional::<Option<SpannedText>>("article")?;
+        let excerpts: Vec<_> = article::excerpts_about(self.grammar.profile.name).collect();
+        let excerpt = self.look_up(&spanned_name, &excerpts)?;
+        Some(ExcerptReference { excerpt, spanned_name })
     }
 }
 

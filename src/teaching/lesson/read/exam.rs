@@ -1,17 +1,17 @@
 //! Parses the exam question of a lesson, and the answer.
 
 use super::LessonReader;
-use super::fields::{Fields, SpannedText, TextByLanguage};
+use super::fields::{SpannedText, TextByLanguage, TomlFields};
 use crate::model::rule::Rule;
 use crate::model::{Diagnostic, UiText};
-use crate::teaching::lesson::exam::{Exam, Sentence};
+use crate::teaching::lesson::exam::{AnswerSentence, Exam};
 use crate::teaching::lesson::format::{Prose, Translated};
 use toml::Spanned;
 
 impl LessonReader {
     /// Parses the exam table. A sentence of the answer may name one of these tasks, after which it holds.
-    pub(super) fn read_exam(&mut self, exam: &mut Fields<'_>, task_ids: &[&str]) -> Exam {
-        let table_start = exam.empty_string();
+    pub(super) fn read_exam(&mut self, exam: &mut TomlFields<'_>, task_ids: &[&str]) -> Exam {
+        let table_start = exam.empty_string_at_start();
         let question = self.read_text_without_values(exam.required("question"), &table_start);
         let answer = self
             .read_tables(exam.tables("answer"), |reader, sentence| reader.read_sentence(sentence, task_ids));
@@ -20,8 +20,8 @@ impl LessonReader {
     }
 
     /// Parses a sentence of the answer. It needs a proof: a rule of the protocol or an expression.
-    fn read_sentence(&mut self, sentence: &mut Fields<'_>, task_ids: &[&str]) -> Sentence {
-        let table_start = sentence.empty_string();
+    fn read_sentence(&mut self, sentence: &mut TomlFields<'_>, task_ids: &[&str]) -> AnswerSentence {
+        let table_start = sentence.empty_string_at_start();
         let rule: Option<SpannedText> = sentence.optional("rule");
         let holds: Option<SpannedText> = sentence.optional("holds");
         let after: Option<SpannedText> = sentence.optional("after");
@@ -33,11 +33,11 @@ impl LessonReader {
             self.grammar.profile.rules.iter().map(|rule| (rule.name, *rule)).collect();
         let task_indexes: Vec<(&str, usize)> = task_ids.iter().copied().zip(0..).collect();
 
-        Sentence {
+        AnswerSentence {
             text: self.read_text_without_values(sentence.required("text"), &table_start),
             rule: rule.and_then(|name| self.look_up(&name, &rules).map(|rule| (rule, name))),
-            holds: holds.and_then(|source| self.read_expression(source)),
-            after: after.and_then(|id| self.look_up(&id, &task_indexes)),
+            proving_condition: holds.and_then(|source| self.read_expression(source)),
+            checked_after_task: after.and_then(|id| self.look_up(&id, &task_indexes)),
         }
     }
 
@@ -48,7 +48,7 @@ impl LessonReader {
             if let Some(placeholder) = prose.text.placeholders.first() {
                 let error = Diagnostic::from_key("exam.value");
                 self.report_recoverable(|file| {
-                    file.problem_inside(&prose.source, placeholder.at.start, error)
+                    file.problem_in_string(&prose.source, placeholder.byte_range.start, error)
                 });
             }
         }

@@ -30,7 +30,7 @@ pub(super) type TextByLanguage = BTreeMap<SpannedText, SpannedText>;
 pub(super) type ListByLanguage = BTreeMap<SpannedText, Vec<SpannedText>>;
 
 /// A table of the file. Errors in its fields are collected, and the caller continues with a default.
-pub(super) struct Fields<'a> {
+pub(super) struct TomlFields<'a> {
     file: &'a LessonFile,
     /// The byte offset at which it begins.
     pub offset: usize,
@@ -49,11 +49,11 @@ pub(super) struct FieldProblems {
     pub unknown: Vec<LessonProblem>,
 }
 
-impl<'a> Fields<'a> {
+impl<'a> TomlFields<'a> {
     /// The top-level fields of a file, if it is valid TOML with the current schema and no unsafe characters.
-    pub fn read(file: &'a LessonFile) -> Result<Fields<'a>, Vec<LessonProblem>> {
+    pub fn read(file: &'a LessonFile) -> Result<TomlFields<'a>, Vec<LessonProblem>> {
         check_raw_text(file)?;
-        let mut fields = Fields::new(file, 0, parse_toml(file)?);
+        let mut fields = TomlFields::new(file, 0, parse_toml(file)?);
 
         let schema: Option<Spanned<i64>> = fields.required("schema");
         if let Some(schema) = schema
@@ -67,8 +67,8 @@ impl<'a> Fields<'a> {
         Ok(fields)
     }
 
-    fn new(file: &'a LessonFile, offset: usize, remaining: DeTable<'a>) -> Fields<'a> {
-        Fields { file, offset, remaining, known_names: Vec::new(), problems: Vec::new() }
+    fn new(file: &'a LessonFile, offset: usize, remaining: DeTable<'a>) -> TomlFields<'a> {
+        TomlFields { file, offset, remaining, known_names: Vec::new(), problems: Vec::new() }
     }
 
     /// The lines of the table and of those inside it, before any field is taken.
@@ -88,7 +88,7 @@ impl<'a> Fields<'a> {
         })
     }
 
-    /// Takes a field like [`Fields::optional`], but reports it if it is missing.
+    /// Takes a field like [`TomlFields::optional`], but reports it if it is missing.
     pub fn required<T: Deserialize<'a> + Default>(&mut self, name: &'static str) -> T {
         self.report_if_missing(name);
         self.optional(name)
@@ -104,11 +104,11 @@ impl<'a> Fields<'a> {
     /// A required string. If it is missing, an empty one at the start of the table.
     pub fn required_string(&mut self, name: &'static str) -> SpannedText {
         let string: Option<SpannedText> = self.required(name);
-        string.unwrap_or_else(|| self.empty_string())
+        string.unwrap_or_else(|| self.empty_string_at_start())
     }
 
     /// An empty string at the start of the table, at which an error about the whole table can point.
-    pub fn empty_string(&self) -> SpannedText {
+    pub fn empty_string_at_start(&self) -> SpannedText {
         Spanned::new(self.offset..self.offset, String::new())
     }
 
@@ -116,19 +116,19 @@ impl<'a> Fields<'a> {
         self.remaining.get(name).is_some_and(|value| value.get_ref().is_table())
     }
 
-    pub fn table(&mut self, name: &'static str) -> Option<Fields<'a>> {
+    pub fn table(&mut self, name: &'static str) -> Option<TomlFields<'a>> {
         self.known_names.push(name);
         let value = self.remaining.remove(name)?;
         self.nested_table(value)
     }
 
-    pub fn required_table(&mut self, name: &'static str) -> Fields<'a> {
+    pub fn required_table(&mut self, name: &'static str) -> TomlFields<'a> {
         self.report_if_missing(name);
-        self.table(name).unwrap_or_else(|| Fields::new(self.file, self.offset, DeTable::new()))
+        self.table(name).unwrap_or_else(|| TomlFields::new(self.file, self.offset, DeTable::new()))
     }
 
     /// All tables of a field: `[[name]]`.
-    pub fn tables(&mut self, name: &'static str) -> Vec<Fields<'a>> {
+    pub fn tables(&mut self, name: &'static str) -> Vec<TomlFields<'a>> {
         self.known_names.push(name);
         let Some(value) = self.remaining.remove(name) else { return Vec::new() };
         let offset = value.span().start;
@@ -138,10 +138,10 @@ impl<'a> Fields<'a> {
         }
     }
 
-    fn nested_table(&mut self, value: Spanned<DeValue<'a>>) -> Option<Fields<'a>> {
+    fn nested_table(&mut self, value: Spanned<DeValue<'a>>) -> Option<TomlFields<'a>> {
         let offset = value.span().start;
         match value.into_inner() {
-            DeValue::Table(remaining) => Some(Fields::new(self.file, offset, remaining)),
+            DeValue::Table(remaining) => Some(TomlFields::new(self.file, offset, remaining)),
             _ => self.type_error(offset, "lesson.expected-table"),
         }
     }
@@ -239,7 +239,7 @@ fn find_unsafe_chars(
 fn first_unsafe_char(file: &LessonFile, text: &str, span: Range<usize>) -> Option<LessonProblem> {
     let (byte, ch) = text.char_indices().find(|(_, ch)| is_unsafe_char(*ch))?;
     let quoted = Spanned::new(span, text.to_string());
-    Some(file.problem_at(file.inside(&quoted, byte), unsafe_char_error(ch)))
+    Some(file.problem_at(file.file_offset_in_string(&quoted, byte), unsafe_char_error(ch)))
 }
 
 /// Whether a character would move the cursor, or change the direction of writing.

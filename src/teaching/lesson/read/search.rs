@@ -1,36 +1,40 @@
 //! Parses an `[[explore]]` table: a search that proves what always or never happens.
 
 use super::LessonReader;
-use super::fields::{Fields, SpannedText};
+use super::fields::{SpannedText, TomlFields};
 use crate::expr::CompiledExpr;
 use crate::model::{Diagnostic, UiText};
 use crate::search::{self, Bounds};
 use crate::sim::parse::Grammar;
-use crate::teaching::lesson::explore::{MAX_STATES, NUMBERS, numbers};
-use crate::teaching::lesson::format::{Explore, SearchProperty, SpannedExpr, StartPoint};
+use crate::teaching::lesson::explore::{MAX_STATES, SEARCH_NUMBERS, search_number_names};
+use crate::teaching::lesson::format::{ProofSearch, SearchProperty, SpannedExpr, StartPoint};
 use crate::util::text::join;
 use toml::{Spanned, Value};
 
-/// The bounds that are not among the [`NUMBERS`], each with its name in the file and its command-line option.
+/// The bounds that are not among the [`SEARCH_NUMBERS`], each with its name in the file and its command-line option.
 const NON_NUMERIC_BOUNDS: [(&str, &str); 2] = [("grain", "grain"), ("ask", "ask")];
 
 impl LessonReader {
     /// Parses a search. It may start after any of the tasks with these ids.
-    pub(super) fn read_search(&mut self, explore: &mut Fields<'_>, task_ids: &[&str]) -> Option<Explore> {
+    pub(super) fn read_search(
+        &mut self,
+        explore: &mut TomlFields<'_>,
+        task_ids: &[&str],
+    ) -> Option<ProofSearch> {
         let id = self.read_id(explore);
         let from: Option<SpannedText> = explore.optional("from");
         let from = match from {
             Some(name) => self.look_up(&name, &starting_points(task_ids)),
-            None => Some(StartPoint::Start),
+            None => Some(StartPoint::BeforeFirstTask),
         };
 
         let is_dead_end = explore.optional("dead_end");
         let profile = self.grammar.profile;
         let defaults =
             if is_dead_end { search::dead_end_bounds(profile) } else { search::default_bounds(profile) };
-        let defaults = search::ask_proposers(defaults, &self.setup.config);
+        let defaults = search::move_requests_to_proposers(defaults, &self.setup.config);
         let bounds = self.read_bounds(explore, Bounds { states: Some(MAX_STATES), ..defaults });
-        let number_names: Vec<&str> = numbers(profile).collect();
+        let number_names: Vec<&str> = search_number_names(profile).collect();
         let text = self.read_required_text(explore.optional("text"), &id, &number_names);
 
         // A search proves exactly one property.
@@ -43,7 +47,7 @@ impl LessonReader {
                 None
             }
         };
-        Some(Explore { id, from: from?, property: property?, bounds, text })
+        Some(ProofSearch { id, start_point: from?, property: property?, bounds, text })
     }
 
     /// Parses an `always` expression, and checks that its longer negation, which the search uses, also compiles.
@@ -53,15 +57,15 @@ impl LessonReader {
         if let Err(error) = CompiledExpr::new(&negation, self.grammar.profile, self.grammar.nodes) {
             // The column refers to the negation, which is not in the file.
             let error = Diagnostic { column: None, ..error };
-            self.report_fatal(|file| file.problem_inside(&expr.source, 0, error));
+            self.report_fatal(|file| file.problem_in_string(&expr.source, 0, error));
         }
         Some(expr)
     }
 
     /// Parses the bounds, which are named as in texts or on the command line. The others keep their defaults.
-    fn read_bounds(&mut self, explore: &mut Fields<'_>, mut bounds: Bounds) -> Bounds {
+    fn read_bounds(&mut self, explore: &mut TomlFields<'_>, mut bounds: Bounds) -> Bounds {
         let Grammar { profile, nodes, .. } = self.grammar;
-        for (name, option) in NUMBERS.into_iter().chain(NON_NUMERIC_BOUNDS) {
+        for (name, option) in SEARCH_NUMBERS.into_iter().chain(NON_NUMERIC_BOUNDS) {
             let by_name: Option<Spanned<Value>> = explore.optional(name);
             let by_option: Option<Spanned<Value>> = explore.optional(option);
             let Some(value) = by_name.or(by_option) else { continue };
@@ -83,7 +87,7 @@ impl LessonReader {
 fn starting_points<'a>(task_ids: &[&'a str]) -> Vec<(&'a str, StartPoint)> {
     let mut points = StartPoint::FIXED.to_vec();
     for (index, id) in task_ids.iter().enumerate() {
-        points.push((id, StartPoint::After(index)));
+        points.push((id, StartPoint::AfterTask(index)));
     }
     points
 }

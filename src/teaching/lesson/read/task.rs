@@ -3,14 +3,16 @@
 //! A *beat* is a few commands (`do`) with the sentence that explains them (`say`). A task ends with a conclusion
 //! (`so`). An exercise lists the conditions to reach (`expect`), and describes each of them to the learner (`aim`).
 
-use super::fields::{Fields, SpannedText};
+use super::fields::{SpannedText, TomlFields};
 use super::{LessonReader, Limit};
 use crate::experiments::measure::Plan;
 use crate::expr::CompiledExpr;
 use crate::model::UiText;
 use crate::sim::parse::{Grammar, verb_names};
 use crate::sim::script::ALL_VERBS;
-use crate::teaching::lesson::format::{Beat, Choice, Goal, Measure, SpannedExpr, StartPoint, Task, TaskKind};
+use crate::teaching::lesson::format::{
+    AnswerOption, Beat, Goal, MeasurementSpec, SpannedExpr, StartPoint, Task, TaskKind,
+};
 use crate::teaching::lesson::playthrough::MAX_MEASURED;
 use std::ops::RangeInclusive;
 use toml::Spanned;
@@ -26,12 +28,12 @@ const MISSION: &str = "mission";
 const TASK_KINDS: [(&str, TaskKind); 4] = [
     ("read", TaskKind::Read),
     ("predict", TaskKind::Predict),
-    ("act", TaskKind::Act),
-    (MISSION, TaskKind::Act),
+    ("act", TaskKind::Exercise),
+    (MISSION, TaskKind::Exercise),
 ];
 
 impl LessonReader {
-    pub(super) fn read_task(&mut self, fields: &mut Fields<'_>) -> Task {
+    pub(super) fn read_task(&mut self, fields: &mut TomlFields<'_>) -> Task {
         let id = self.read_id(fields);
         let kind: Option<SpannedText> = fields.optional("kind");
         let is_mission = kind.as_ref().is_some_and(|name| name.get_ref() == MISSION);
@@ -52,12 +54,13 @@ impl LessonReader {
 
         let options = self.read_tables(fields.tables("option"), LessonReader::read_option);
         let option_count = options.len();
-        task.show = show.map(|names| self.read_show(names));
+        task.visibility = show.map(|names| self.read_show(names));
         task.twin = self.read_twin(fields);
-        task.article = self.read_quote(fields);
+        task.excerpt = self.read_quote(fields);
         task.options = options.into_iter().flatten().collect();
         task.condition_texts = self.read_aims(fields.optional("aim"), &conditions);
-        task.expect = expect.into_iter().filter_map(|condition| self.read_expression(condition)).collect();
+        task.win_conditions =
+            expect.into_iter().filter_map(|condition| self.read_expression(condition)).collect();
         self.read_common_fields(&mut task, fields);
         self.check_unique(task.options.iter().map(|choice| &choice.id));
 
@@ -69,13 +72,13 @@ impl LessonReader {
         } else if !fields.tables("goal").is_empty() {
             self.report(&task.id, UiText::plain("mission.only-mission"));
         }
-        if task.is_guess && kind.is_some_and(|kind| kind != TaskKind::Predict) {
+        if task.is_unscored_guess && kind.is_some_and(|kind| kind != TaskKind::Predict) {
             self.report(&task.id, UiText::plain("lesson.guess-predict"));
         }
-        if task.avoid.is_some() && conditions.is_empty() {
+        if task.losing_condition.is_some() && conditions.is_empty() {
             self.report(&task.id, UiText::plain("lesson.avoid-act"));
         }
-        if !task.allow.is_empty() && conditions.is_empty() {
+        if !task.allowed_verbs.is_empty() && conditions.is_empty() {
             self.report(&task.id, UiText::plain("lesson.allow-act"));
         }
 
@@ -91,10 +94,10 @@ impl LessonReader {
     fn check_fits_kind(&mut self, task: &Task, option_count: usize, has_conditions: bool) {
         let error_key = match task.kind {
             TaskKind::Predict if !OPTION_COUNTS.contains(&option_count) => Some("lesson.options"),
-            TaskKind::Read | TaskKind::Act if option_count > 0 => Some("lesson.only-predict"),
-            TaskKind::Act if !has_conditions => Some("lesson.act-expect"),
+            TaskKind::Read | TaskKind::Exercise if option_count > 0 => Some("lesson.only-predict"),
+            TaskKind::Exercise if !has_conditions => Some("lesson.act-expect"),
             TaskKind::Read | TaskKind::Predict if has_conditions => Some("lesson.only-act"),
-            TaskKind::Predict | TaskKind::Act if task.text.is_empty() => Some("lesson.no-text"),
+            TaskKind::Predict | TaskKind::Exercise if task.text.is_empty() => Some("lesson.no-text"),
             TaskKind::Read if task.text.is_empty() && task.beats.is_empty() => Some("lesson.no-text"),
             _ => None,
         };
@@ -102,29 +105,29 @@ impl LessonReader {
             self.report(&task.id, UiText::plain(key));
         }
 
-        if task.kind == TaskKind::Act
-            && let Some(measure) = task.measures().next()
+        if task.kind == TaskKind::Exercise
+            && let Some(measure) = task.measurements().next()
         {
             self.report(&measure.id, UiText::plain("lesson.measure-act"));
         }
     }
 
     /// Parses the fields that both a task and the goal have.
-    fn read_common_fields(&mut self, task: &mut Task, fields: &mut Fields<'_>) {
+    fn read_common_fields(&mut self, task: &mut Task, fields: &mut TomlFields<'_>) {
         task.beats = self.read_tables(fields.tables("beat"), LessonReader::read_beat);
         task.conclusion = self.read_text(fields.optional("so"));
         task.hints = self.read_text_list(fields.optional("hint"));
         task.claims = self.read_claims(fields);
     }
 
-    fn read_beat(&mut self, beat: &mut Fields<'_>) -> Beat {
+    fn read_beat(&mut self, beat: &mut TomlFields<'_>) -> Beat {
         let commands = self.read_commands(beat.required("do"));
         let explanation = self.read_text(beat.optional("say"));
-        Beat { commands, explanation, claims: self.read_claims(beat), measure: None }
+        Beat { commands, explanation, claims: self.read_claims(beat), measurement: None }
     }
 
     /// Parses a measurement, which becomes a beat after the task's other beats.
-    fn read_measurement(&mut self, measure: &mut Fields<'_>) -> Option<Beat> {
+    fn read_measurement(&mut self, measure: &mut TomlFields<'_>) -> Option<Beat> {
         let id = self.read_id(measure);
         self.count_toward(MEASURES, 1, id.span().start);
         let commands = self.read_commands(measure.required("do"));
@@ -133,36 +136,36 @@ impl LessonReader {
         let claims = self.read_claims(measure);
 
         let runs: Option<usize> = measure.optional("runs");
-        let vary: Vec<SpannedText> = measure.optional("vary");
-        let varied: Vec<&str> = vary.iter().map(|setting| setting.get_ref().as_str()).collect();
+        let varied_settings: Vec<SpannedText> = measure.optional("vary");
+        let varied: Vec<&str> = varied_settings.iter().map(|setting| setting.get_ref().as_str()).collect();
         let result = Plan::new(&self.setup, &varied, runs.unwrap_or(DEFAULT_RUNS));
-        let error_offset = vary.first().unwrap_or(&id).span().start;
+        let error_offset = varied_settings.first().unwrap_or(&id).span().start;
         let mut plan = self.ok_or_report(error_offset, result)?;
         // All runs share the events of a measurement equally.
         let total_runs = plan.total_runs() as u64;
         plan.max_events = MAX_MEASURED / total_runs;
 
-        let measure = Measure { id, plan, commands, value: value?, vary };
-        Some(Beat { commands: Vec::new(), explanation, claims, measure: Some(measure) })
+        let measure = MeasurementSpec { id, plan, commands, value: value?, varied_settings };
+        Some(Beat { commands: Vec::new(), explanation, claims, measurement: Some(measure) })
     }
 
     /// Parses an option of a question. `None` if its condition is invalid.
-    fn read_option(&mut self, choice: &mut Fields<'_>) -> Option<Choice> {
+    fn read_option(&mut self, choice: &mut TomlFields<'_>) -> Option<AnswerOption> {
         let id = self.read_id(choice);
         let holds = self.read_expression(choice.required_string("holds"));
         let text = self.read_required_text(choice.required("text"), &id, &[]);
-        let why = self.read_text(choice.optional("why"));
+        let why_wrong = self.read_text(choice.optional("why"));
         let misconception = choice.optional("misconception");
-        Some(Choice { id, holds: holds?, text, why, misconception })
+        Some(AnswerOption { id, correct_when: holds?, text, why_wrong, misconception })
     }
 
     /// Parses the goal: an exercise whose beats are the solution. `None` if its condition is invalid.
-    pub(super) fn read_goal(&mut self, fields: &mut Fields<'_>) -> Option<Task> {
+    pub(super) fn read_goal(&mut self, fields: &mut TomlFields<'_>) -> Option<Task> {
         // The goal has no id of its own, so errors about it point at its condition.
         let reach = fields.required_string("reach");
         let id = Spanned::new(reach.span(), String::from("goal"));
         let text = self.read_required_text(fields.optional("text"), &reach, &[]);
-        let mut task = Task::new(id, TaskKind::Act, text);
+        let mut task = Task::new(id, TaskKind::Exercise, text);
         self.read_common_fields(&mut task, fields);
         self.add_solution(&mut task, fields.optional("solution"));
 
@@ -175,27 +178,27 @@ impl LessonReader {
         let aims = fields.optional("aim");
 
         let goal = Goal {
-            from: from.and_then(|name| self.look_up(&name, &StartPoint::FIXED)).unwrap_or_default(),
-            avoid: avoid.and_then(|source| self.read_expression(source)),
-            par: fields.optional("par"),
-            par_proven: par_kind.and_then(|name| self.look_up(&name, &PAR_KINDS)).unwrap_or_default(),
-            counts_events: fields.optional("golf"),
+            start_point: from.and_then(|name| self.look_up(&name, &StartPoint::FIXED)).unwrap_or_default(),
+            losing_condition: avoid.and_then(|source| self.read_expression(source)),
+            par_events: fields.optional("par"),
+            must_prove_par: par_kind.and_then(|name| self.look_up(&name, &PAR_KINDS)).unwrap_or_default(),
+            scores_by_event_count: fields.optional("golf"),
             wrong_solutions: wrong_solutions
                 .into_iter()
                 .map(|solution| self.read_commands(solution))
                 .collect(),
-            allow: self.read_verbs(&allowed_verbs),
+            allowed_verbs: self.read_verbs(&allowed_verbs),
             // Return early only here, after all fields have been read.
-            reach: reach?,
+            win_condition: reach?,
         };
 
         // The learner sees each part of `a and b` as a condition of its own.
-        let conditions = goal.reach.compiled.condition_texts();
+        let conditions = goal.win_condition.compiled.condition_texts();
         task.condition_texts = self.read_aims(aims, &conditions);
         let Grammar { profile, nodes, .. } = self.grammar;
         for condition in &conditions {
             if let Ok(compiled) = CompiledExpr::new(condition, profile, nodes) {
-                task.expect.push(SpannedExpr { compiled, source: goal.reach.source.clone() });
+                task.win_conditions.push(SpannedExpr { compiled, source: goal.win_condition.source.clone() });
             }
         }
         Some(Task { goal: Some(goal), ..task })

@@ -1,10 +1,10 @@
 //! Parses the texts of a lesson. In the file, each is a table with one entry for each language, as in `say.en = "…"`.
 
 use super::LessonReader;
-use super::fields::{Fields, ListByLanguage, SpannedText, TextByLanguage};
+use super::fields::{ListByLanguage, SpannedText, TextByLanguage, TomlFields};
 use super::values::EXPRESSIONS;
 use crate::model::UiText;
-use crate::teaching::lesson::format::{Prose, Source, Translated};
+use crate::teaching::lesson::format::{CitedSource, Prose, Translated};
 use crate::teaching::lesson::markup::Text;
 use std::collections::BTreeMap;
 
@@ -64,7 +64,7 @@ impl LessonReader {
     }
 
     /// Parses a source. A single string is used for every language.
-    pub(super) fn read_source(&mut self, source: &mut Fields<'_>) -> Source {
+    pub(super) fn read_source(&mut self, source: &mut TomlFields<'_>) -> CitedSource {
         let id = source.required_string("id");
         let reference = if source.has_table("ref") {
             self.read_translated(source.required("ref"), |_, text| Some(text))
@@ -75,7 +75,7 @@ impl LessonReader {
         if reference.all().all(|(_, text)| text.get_ref().is_empty()) {
             self.report_recoverable(|file| file.error_at(&id.span(), UiText::plain("lesson.no-text")));
         }
-        Source { id, reference }
+        CitedSource { id, reference }
     }
 
     /// Parses the markup of a text in one language.

@@ -1,6 +1,6 @@
 //! Parses the strings of a lesson that are not texts for the learner: ids, keywords, commands and expressions.
 
-use super::fields::{Fields, SpannedText};
+use super::fields::{SpannedText, TomlFields};
 use super::{LessonReader, Limit, is_id, named_nodes};
 use crate::diagram::Visibility;
 use crate::expr::CompiledExpr;
@@ -22,7 +22,7 @@ const COMMANDS: Limit = Limit { error_key: "lesson.lines", max: 10_000 };
 pub(super) const EXPRESSIONS: Limit = Limit { error_key: "lesson.asked", max: 2_000 };
 
 impl LessonReader {
-    pub(super) fn read_id(&mut self, fields: &mut Fields<'_>) -> SpannedText {
+    pub(super) fn read_id(&mut self, fields: &mut TomlFields<'_>) -> SpannedText {
         let id = fields.required_string("id");
         if !is_id(id.get_ref()) {
             self.report(&id, UiText::plain("lesson.id").with("word", id.get_ref().clone()));
@@ -48,7 +48,7 @@ impl LessonReader {
         }
         let unknown =
             Diagnostic::unknown_word("lesson.word", word.get_ref(), known.iter().map(|(name, _)| *name));
-        self.report_fatal(|file| file.problem_inside(word, 0, unknown));
+        self.report_fatal(|file| file.problem_in_string(word, 0, unknown));
         None
     }
 
@@ -80,7 +80,7 @@ impl LessonReader {
         let verb = line.get_ref().split_whitespace().next().unwrap_or_default();
         if FORBIDDEN_VERBS.contains(&verb) {
             self.report_fatal(|file| {
-                file.problem_inside(&line, 0, Diagnostic::about_word("lesson.verb", verb))
+                file.problem_in_string(&line, 0, Diagnostic::about_word("lesson.verb", verb))
             });
             return None;
         }
@@ -95,12 +95,12 @@ impl LessonReader {
             Ok(Some(command)) => return Some(SpannedCommand { command, source: line }),
             Err(error) => named_nodes::adapt_error(error, line.get_ref(), &self.grammar),
         };
-        self.report_fatal(|file| file.problem_inside(&line, 0, error));
+        self.report_fatal(|file| file.problem_in_string(&line, 0, error));
         None
     }
 
     /// Parses the `claims` of a table, and leaves out the invalid ones.
-    pub(super) fn read_claims(&mut self, fields: &mut Fields<'_>) -> Claims {
+    pub(super) fn read_claims(&mut self, fields: &mut TomlFields<'_>) -> Claims {
         let sources_by_id: BTreeMap<SpannedText, SpannedText> = fields.optional("claims");
         let mut claims = Claims::new();
         for (id, source) in sources_by_id {

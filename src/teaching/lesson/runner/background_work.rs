@@ -3,12 +3,12 @@
 //! The measurements start with the lesson. A search starts when the learner reaches a page that cites it, and its
 //! result is added to that page once it has finished.
 //!
-//! A *measurement* repeats some commands in many random runs, for a chart. A *search* (an [`Explore`]) proves that
+//! A *measurement* repeats some commands in many random runs, for a chart. A *search* (a [`ProofSearch`]) proves that
 //! something always or never happens.
 
 use super::Runner;
 use crate::teaching::lesson::explore;
-use crate::teaching::lesson::format::Explore;
+use crate::teaching::lesson::format::ProofSearch;
 use crate::util::background::Background;
 use std::sync::LazyLock;
 
@@ -17,7 +17,7 @@ impl Runner {
     pub(super) fn start_measurements(&mut self) {
         // The last state of the lesson has the measurements of all tasks.
         let Some(last_task) = self.playthrough.played_tasks.last() else { return };
-        let measurements = last_task.end().facts.measurements.clone();
+        let measurements = last_task.end_state().facts.measurements.clone();
         if measurements.is_empty() {
             return;
         }
@@ -35,15 +35,17 @@ impl Runner {
     /// text once they finish.
     pub fn start_searches(&mut self, wait: bool) {
         let lesson = self.lesson.clone();
-        for (index, explore) in lesson.explores.iter().enumerate() {
+        for (index, explore) in lesson.proof_searches.iter().enumerate() {
             let has_started = self.searches.contains_key(&index);
             if has_started || !self.cites_search(explore) {
                 continue;
             }
-            let Some(checkpoint) = self.playthrough.start_of(explore.from, &lesson) else { continue };
+            let Some(played_state) = self.playthrough.state_at(explore.start_point, &lesson) else {
+                continue;
+            };
 
-            let start = self.playthrough.cluster_at(checkpoint.moment);
-            let (result, mut advance) = explore::in_steps(&lesson, index, &*start);
+            let start = self.playthrough.cluster_at(played_state.moment);
+            let (result, mut advance) = explore::incremental_search(&lesson, index, &*start);
             self.searches.insert(index, result);
             if wait {
                 while advance() {}
@@ -54,7 +56,7 @@ impl Runner {
     }
 
     /// Whether a text on the page refers to this search.
-    pub(super) fn cites_search(&self, explore: &Explore) -> bool {
+    pub(super) fn cites_search(&self, explore: &ProofSearch) -> bool {
         self.page_texts().iter().any(|text| text.cites_claim(explore.id.get_ref()))
     }
 

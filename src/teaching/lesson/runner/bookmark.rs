@@ -76,7 +76,7 @@ impl Runner {
             let commands = run.history().commands_for(&[*moment], ScheduledEventStyle::StepCount);
             commands.iter().map(ToString::to_string).collect()
         };
-        let played_moves = turn.attempt.mission.as_ref().map_or(&[][..], |mission| &mission.played_moves);
+        let played_moves = turn.attempt.mission.as_ref().map_or(&[][..], |mission| &mission.autoplayed_moves);
         Some(Moves {
             steps: path.iter().map(commands).collect(),
             played_after: path.iter().position(|moment| played_moves.contains(moment)),
@@ -85,7 +85,7 @@ impl Runner {
 
     /// The steps of a run since the start of the task with this index.
     fn own_path(&self, task: usize, run: &Session) -> Vec<MomentId> {
-        let start = self.playthrough.played_tasks[task].begin.moment;
+        let start = self.playthrough.played_tasks[task].start_state.moment;
         let lesson_steps = self.playthrough.run.history().depth(start);
         let (_, path) = run.history().path_between(0, run.history().cursor());
         path.into_iter().skip(lesson_steps as usize).collect()
@@ -93,7 +93,7 @@ impl Runner {
 
     /// Returns to a place in a lesson that has just been opened, wherever its record has led.
     pub(crate) fn return_to(&mut self, bookmark: &Bookmark) {
-        let Some(current) = self.lesson.task(&bookmark.task) else { return };
+        let Some(current) = self.lesson.task_index(&bookmark.task) else { return };
         let shown_turn = self.lesson.replayed_mission(current).unwrap_or(current);
 
         let lesson = self.lesson.clone();
@@ -137,7 +137,7 @@ impl Runner {
     }
 
     /// Returns to the step that the current task had at a bookmark.
-    pub(crate) fn return_to_step(&mut self, bookmark: &Bookmark) {
+    pub(crate) fn return_to_bookmarked_step(&mut self, bookmark: &Bookmark) {
         let work = bookmark.work.get(self.task().id.get_ref());
         if let Some(moves) = work.and_then(|work| work.moves.as_ref()) {
             self.retake(moves);
@@ -147,15 +147,15 @@ impl Runner {
     /// Takes the learner's run in the current task to the end of these moves, as they could, so that the goals follow.
     fn retake(&mut self, moves: &Moves) {
         let Some(taken) = self.moves_in(self.task_index, None) else { return };
-        let Some(mut run) = self.lend() else { return };
+        let Some(mut run) = self.lend_run_to_lab() else { return };
 
         // If the lesson has changed so that a step fails, the run ends before it.
         let _ = replace_steps(&mut run, &taken.steps, &moves.steps);
         let path = self.own_path(self.task_index, &run);
         if let Some(moment) = moves.played_after.and_then(|steps| path.get(steps)) {
-            self.note_played_move(*moment);
+            self.record_autoplayed_move(*moment);
         }
-        self.take_over(run);
+        self.take_back_run(run);
     }
 }
 

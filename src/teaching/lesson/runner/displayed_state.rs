@@ -1,10 +1,10 @@
 //! The state that the diagram of a page shows.
 //!
-//! Usually it is a checkpoint of the lesson's own run. During an exercise it is the state of the learner's run, which
+//! Usually it is a played state of the lesson's own run. During an exercise it is the state of the learner's run, which
 //! stays on the screen for the conclusion if the conclusion is true of it.
 //!
-//! A *checkpoint* is the state after a *beat*, which is a few commands with one sentence. An `Animation` page animates one
-//! beat. The learner's run is their [`LearnerRun`]. A *claim* is an expression that proves a sentence.
+//! A *played state* is the state after a *beat*, which is a few commands with one sentence. An `Animation` page
+//! animates one beat. The learner's run is their [`LearnerRun`]. A *claim* is an expression that proves a sentence.
 
 use super::{AnimationRange, LearnerRun, Page, Runner};
 use crate::model::Facts;
@@ -18,7 +18,7 @@ impl Runner {
     pub fn facts(&self) -> Arc<Facts> {
         match self.displayed_turn() {
             Some(turn) => turn.facts(),
-            None => self.checkpoint().facts.clone(),
+            None => self.played_state().facts.clone(),
         }
     }
 
@@ -45,7 +45,7 @@ impl Runner {
     /// run. During layout, whether that can happen.
     pub fn shows_authors_solution(&self) -> bool {
         if self.is_measuring_layout {
-            return self.task().kind == TaskKind::Act && conclusion_claims(self.task()).next().is_some();
+            return self.task().kind == TaskKind::Exercise && conclusion_claims(self.task()).next().is_some();
         }
         let has_acted = self.learner_run().is_some() && !self.progress().shows_solution;
         self.page == Page::Answer && has_acted && self.displayed_turn().is_none()
@@ -54,7 +54,7 @@ impl Runner {
     /// The facts before the last change, to mark the differences.
     pub fn facts_before(&self) -> Option<Arc<Facts>> {
         match self.page {
-            Page::Animation(beat) => Some(self.played().before(beat).facts.clone()),
+            Page::Animation(beat) => Some(self.played().state_before_beat(beat).facts.clone()),
             Page::Exercise => {
                 let (before, _) = self.learner_run()?.run.history().replay(self.moment_before_last_key()?);
                 Some(Arc::new(before.facts()))
@@ -64,12 +64,12 @@ impl Runner {
     }
 
     /// The part of the run to animate, if the page shows a beat.
-    pub fn animated_part(&self) -> Option<AnimationRange<'_>> {
+    pub fn animation_range(&self) -> Option<AnimationRange<'_>> {
         let Page::Animation(beat) = self.page else { return None };
         Some(AnimationRange {
             history: self.playthrough.run.history(),
-            from: self.played().before(beat).moment,
-            to: self.checkpoint().moment,
+            from: self.played().state_before_beat(beat).moment,
+            to: self.played_state().moment,
         })
     }
 
@@ -79,14 +79,14 @@ impl Runner {
             return 0;
         }
         if let Some(turn) = self.displayed_turn() {
-            return turn.attempt.events() as usize;
+            return turn.attempt.event_count() as usize;
         }
         let Some(beat) = self.newest_beat() else { return 0 };
 
         // A beat may go back and take another branch, so the two paths are compared rather than their lengths.
         let history = self.playthrough.run.history();
-        let path_before = history.path(self.played().before(beat).moment);
-        let path_after = history.path(self.checkpoint().moment);
+        let path_before = history.path(self.played().state_before_beat(beat).moment);
+        let path_after = history.path(self.played_state().moment);
         path_after.iter().filter(|moment| !path_before.contains(moment)).count()
     }
 
@@ -103,13 +103,13 @@ impl Runner {
     pub fn copy_of_run(&self) -> Session {
         match self.displayed_turn() {
             Some(turn) => turn.run.copy_until(turn.run.history().cursor()),
-            None => self.playthrough.run.copy_until(self.checkpoint().moment),
+            None => self.playthrough.run.copy_until(self.played_state().moment),
         }
     }
 
     /// The 1-based numbers of the excerpt's most recently executed lines.
-    pub fn executed_lines(&self) -> Vec<usize> {
-        let Some(quote) = self.lesson.quote(self.task_index) else { return Vec::new() };
+    pub fn executed_excerpt_lines(&self) -> Vec<usize> {
+        let Some(quote) = self.lesson.excerpt_of_task(self.task_index) else { return Vec::new() };
         // The marks of an earlier call would look like the answer to a question.
         if self.page == Page::Text && self.task().kind == TaskKind::Predict {
             return Vec::new();

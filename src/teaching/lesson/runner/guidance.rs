@@ -13,7 +13,7 @@ use crate::sim::history::Moment;
 use crate::sim::script::ScriptCommand;
 use crate::sim::script::resolve::command_of;
 use crate::teaching::lesson::markup::{Block, Span, Style, paragraph};
-use crate::teaching::lesson::solver::moves::key_verb;
+use crate::teaching::lesson::solver::moves::verb_of_event;
 use crate::teaching::lesson::solver::{Assessment, Exercise, Loss, assess, find_losing_move};
 use crate::util::background::Background;
 use crate::util::background::spawn;
@@ -77,11 +77,11 @@ impl Guidance {
         self.search = None;
         self.loss = None;
         match assessment {
-            Assessment::Open(way) => {
-                if way.is_offered || self.has_shown_other_keys {
+            Assessment::Winnable(way) => {
+                if way.uses_only_offered_moves || self.has_shown_other_keys {
                     self.offered_solution = way.run.clone();
                 }
-                self.can_follow_author = way.can_follow_author;
+                self.can_follow_author = way.author_solution_still_wins;
                 self.known_solution = way.run;
             }
             Assessment::Lost(loss) => {
@@ -104,7 +104,7 @@ impl Runner {
         // The learner's run begins with the events of the lesson.
         let history = turn.run.history();
         let mut moments: Vec<&Moment> = history.moments_to(history.cursor()).collect();
-        let first_move = moments.len().saturating_sub(turn.attempt.events() as usize);
+        let first_move = moments.len().saturating_sub(turn.attempt.event_count() as usize);
         moments.split_off(first_move)
     }
 
@@ -141,7 +141,7 @@ impl Runner {
 
     /// Starts to look for the move that lost the exercise, if a loss has just been found.
     fn locate_loss(&mut self, wait: bool) {
-        let Some(loss) = self.loss().filter(|loss| !loss.is_located()).cloned() else { return };
+        let Some(loss) = self.loss().filter(|loss| !loss.is_losing_move_known()).cloned() else { return };
         let moves = self.moves_to_assess().into_iter().cloned().collect();
         let Some(guidance) = &mut self.progress_mut().guidance else { return };
 
@@ -152,8 +152,8 @@ impl Runner {
     /// The events of the author's solution to the current exercise.
     fn author_solution(&self) -> Vec<Event> {
         let history = self.playthrough.run.history();
-        let events_before_task = history.path(self.played().begin.moment).len();
-        let moments = history.moments_to(self.played().end().moment).skip(events_before_task);
+        let events_before_task = history.path(self.played().start_state.moment).len();
+        let moments = history.moments_to(self.played().end_state().moment).skip(events_before_task);
         moments.map(|moment| moment.event.clone()).collect()
     }
 
@@ -161,7 +161,7 @@ impl Runner {
         let exercise = Exercise {
             lesson: self.lesson.clone(),
             task_index: self.task_index,
-            start: self.playthrough.cluster_at(self.played().begin.moment),
+            start: self.playthrough.cluster_at(self.played().start_state.moment),
             solution: self.author_solution(),
         };
         Guidance {
@@ -202,53 +202,61 @@ impl Runner {
     }
 
     /// If the task is lost, the number of moves to undo so that it is not.
-    pub(crate) fn lost_moves(&self) -> Option<u64> {
+    pub(crate) fn moves_to_undo_loss(&self) -> Option<u64> {
         let loss = self.loss()?;
         let later_moves = self.moves_to_assess().len() - loss.moves.len();
         Some(1 + later_moves as u64)
     }
 
     /// Undoes the move that lost the task and all later ones, or else the last move.
-    pub(crate) fn go_back(&mut self) -> bool {
-        match self.lost_moves() {
-            Some(moves) => self.change(|run| run.run(ScriptCommand::Back(moves), &mut |_| {})).is_ok(),
+    pub(crate) fn undo_losing_move(&mut self) -> bool {
+        match self.moves_to_undo_loss() {
+            Some(moves) => {
+                self.change_learner_run(|run| run.run(ScriptCommand::Back(moves), &mut |_| {})).is_ok()
+            }
             None => self.undo(),
         }
     }
 
     /// Says that the task is lost, and by which move.
-    pub(crate) fn loss_statement(&self) -> Option<String> {
+    pub(crate) fn describe_loss(&self) -> Option<String> {
         let loss = self.loss()?;
         let losing_move = self.moves_to_assess()[loss.moves.len() - 1];
         let (before, _) = self.learner_run()?.run.history().replay(losing_move.parent);
 
-        let key = match (loss.is_proved, loss.is_final) {
+        let key = match (loss.is_proved, loss.is_proved_after_last_move) {
             (true, _) => "way.lost",
             (false, true) => "way.lost-somewhere",
             (false, false) => "way.none-found",
         };
-        let text = UiText::plain(key).with("move", self.move_phrase(&losing_move.event, &*before));
+        let text = UiText::plain(key).with("move", self.move_as_instruction(&losing_move.event, &*before));
         Some(self.language.catalog().format(&text))
     }
 
     /// Whether only a limited search speaks for the loss, so that the learner may still win.
-    pub(crate) fn may_play_on(&self) -> bool {
-        self.loss().is_some_and(|loss| !loss.is_final)
+    pub(crate) fn is_loss_unproved(&self) -> bool {
+        self.loss().is_some_and(|loss| !loss.is_proved_after_last_move)
     }
 
-    /// The [statement](Runner::loss_statement), and the key that goes back.
+    /// The [statement](Runner::describe_loss), and the key that goes back.
     pub(super) fn loss_notice(&self) -> Option<Vec<Block>> {
-        if !self.loss()?.is_located() {
+        if !self.loss()?.is_losing_move_known() {
             return Some(paragraph(self.language.catalog().get("way.locating")));
         }
 
-        let statement = self.loss_statement()?;
-        let notice =
-            self.language.catalog().get(if self.may_play_on() { "way.notice-open" } else { "way.notice" });
+        let statement = self.describe_loss()?;
+        let notice = self.language.catalog().get(if self.is_loss_unproved() {
+            "way.notice-open"
+        } else {
+            "way.notice"
+        });
         let (before, after) = notice.split_once("{{ key }}")?;
 
         let before = before.replace("{{ statement }}", &statement);
-        let key = Span { text: (self.keys)("undo")?, style: Style { key: true, ..Style::default() } };
+        let key = Span {
+            text: (self.key_of_action)("undo")?,
+            style: Style { is_key_name: true, ..Style::default() },
+        };
         Some(vec![Block::of_spans(vec![Span::plain(before), key, Span::plain(after)])])
     }
 
@@ -285,7 +293,7 @@ impl Runner {
     /// Counts the hint that the learner has asked for, unless its search is still running or has found no move.
     fn count_hinted_move(&mut self) {
         if self.hinted_move().is_some() {
-            self.count_hint();
+            self.record_hint_shown();
         }
     }
 
@@ -313,7 +321,7 @@ impl Runner {
 
     /// Whether a way that was found from the learner's state has a move with this verb. After a mistake, that can be a
     /// move which the author's solution lacks.
-    pub(crate) fn way_needs(&self, verb: &str) -> bool {
+    pub(crate) fn found_solution_uses(&self, verb: &str) -> bool {
         let Some(guidance) = &self.progress().guidance else { return false };
 
         // The author's events include drops that need no key, because those messages could not arrive.
@@ -323,7 +331,7 @@ impl Runner {
         }
 
         let mut remaining_moves = guidance.known_solution.iter().skip(guidance.assessed_moves.len());
-        remaining_moves.any(|event| key_verb(event) == Some(verb))
+        remaining_moves.any(|event| verb_of_event(event) == Some(verb))
     }
 
     /// The hint that names the next move, if the learner has asked for it.
@@ -335,14 +343,14 @@ impl Runner {
 
         let event = self.hinted_move()?;
         let cluster = self.learner_run()?.run.cluster();
-        let phrase = if self.is_on_screen && !self.has_key_for(event) {
+        let phrase = if self.is_in_tui && !self.has_key_for(event) {
             catalog.fill("way.command-in-lab", &[("command", command_of(event, cluster).to_string().into())])
         } else {
-            self.move_phrase(event, cluster)
+            self.move_as_instruction(event, cluster)
         };
 
         // The screen selects the message. In plain text, only the command tells it from others on its route.
-        let text = if !self.is_on_screen && shares_route(event, cluster) {
+        let text = if !self.is_in_tui && shares_route(event, cluster) {
             UiText::plain("mission.move-plain").with("command", command_of(event, cluster).to_string())
         } else {
             UiText::plain("way.next")
@@ -351,11 +359,11 @@ impl Runner {
     }
 
     /// A move as an instruction, in the words of the diagram.
-    pub(crate) fn move_phrase(&self, event: &Event, before: &dyn Simulation) -> String {
+    pub(crate) fn move_as_instruction(&self, event: &Event, before: &dyn Simulation) -> String {
         // In plain text, the learner types the command `isolate`, which heals no link.
         let is_isolation = |groups: &PartitionGroups| {
             let has_one_apart = groups.0.len() == 2 && groups.0[0].len() == 1;
-            has_one_apart && (self.is_on_screen || !heals_a_cut(groups, &before.facts()))
+            has_one_apart && (self.is_in_tui || !heals_a_cut(groups, &before.facts()))
         };
         let text = match event {
             Event::Crash(node) => UiText::plain("way.crash").with("node", *node),
@@ -388,10 +396,11 @@ impl Runner {
         let (Event::Deliver(id) | Event::Drop(id)) = event else { return None };
         let facts = before.facts();
         let flight = facts.messages.iter().find(|flight| flight.message.id() == *id)?;
-        let message = ShownMessage::of(&*flight.message, &facts, self.lesson.show(self.task_index));
+        let message = ShownMessage::of(&*flight.message, &facts, self.lesson.visibility(self.task_index));
 
         let is_drop = matches!(event, Event::Drop(_));
-        let key = if is_drop { "way.drop" } else { message.key("way.deliver-own", "way.deliver") };
+        let key =
+            if is_drop { "way.drop" } else { message.key_for_self_or_peer("way.deliver-own", "way.deliver") };
         let label = self.language.catalog().format(&message.label);
         Some(UiText::plain(key).with("message", label).with("from", message.from).with("node", message.to))
     }

@@ -11,17 +11,17 @@ use crate::teaching::lesson::markup::{Block, Span, paragraph};
 impl Runner {
     /// Shows one more hint; after the last one, the solution as an animation. Returns false if there is nothing to
     /// show.
-    pub fn hint(&mut self) -> bool {
+    pub fn show_next_hint(&mut self) -> bool {
         if !self.can_give_hint() {
             return self.show_solution();
         }
 
         if self.is_mission() {
-            self.ask_for_goal_hint();
+            self.advance_written_hint();
         } else if self.has_written_hint() {
             self.progress_mut().shown_hints += 1;
             self.forget_hinted_moves();
-            self.count_hint();
+            self.record_hint_shown();
         } else {
             self.ask_for_next_move();
         }
@@ -29,7 +29,7 @@ impl Runner {
     }
 
     /// Records that the learner has been shown a hint: a written one, or one from a search.
-    pub(crate) fn count_hint(&mut self) {
+    pub(crate) fn record_hint_shown(&mut self) {
         let task_id = self.task().id.get_ref().clone();
         let count = self.record.hints.entry(task_id).or_default();
         *count = count.saturating_add(1);
@@ -48,19 +48,20 @@ impl Runner {
     }
 
     fn fitting_exercise_hints(&self) -> Vec<Vec<Block>> {
-        let prefers_search = self.move_count() > 0 && self.lost_moves().is_none();
+        let prefers_search = self.move_count() > 0 && self.moves_to_undo_loss().is_none();
         self.fitting_hints(self.every_hint(), prefers_search)
     }
 
-    /// Whether [`Runner::hint`] gives a hint. A learner who has solved a scored goal gets the best solution instead.
+    /// Whether [`Runner::show_next_hint`] gives a hint. A learner who has solved a scored goal gets the best solution
+    /// instead.
     pub(crate) fn can_give_hint(&self) -> bool {
-        self.page == Page::Exercise && self.has_hint() && !self.offers_best()
+        self.page == Page::Exercise && self.has_unshown_hint() && !self.offers_best_solution()
     }
 
     /// Whether the task has a hint that has not been shown.
-    pub fn has_hint(&self) -> bool {
+    pub fn has_unshown_hint(&self) -> bool {
         if self.is_mission() {
-            return self.learner_run().is_some_and(|turn| self.has_goal_hint(&turn.run));
+            return self.learner_run().is_some_and(|turn| self.has_written_hint_left(&turn.run));
         }
         !self.is_solved() && (self.has_written_hint() || self.offers_next_move())
     }
@@ -70,7 +71,7 @@ impl Runner {
     }
 
     pub(crate) fn can_show_solution(&self) -> bool {
-        (self.page == Page::Exercise || self.offers_best()) && !self.task().beats.is_empty()
+        (self.page == Page::Exercise || self.offers_best_solution()) && !self.task().beats.is_empty()
     }
 
     /// Shows the solution. Returns false if there is none to show on this page.
@@ -97,7 +98,7 @@ impl Runner {
     /// The hint on the page: the next move if the learner has asked for it, or else the last of the author's.
     pub(super) fn newest_hint(&self) -> Option<Vec<Block>> {
         if self.is_mission() && !self.is_measuring_layout {
-            return self.goal_hint(&self.learner_run()?.run);
+            return self.current_written_hint(&self.learner_run()?.run);
         }
         if let Some(hint) = self.next_move_hint() {
             return Some(paragraph(hint));
@@ -118,7 +119,7 @@ impl Runner {
 
     /// The catalog key of the warning that the written hint with this index needs in the learner's state.
     fn preface_key(&self, index: usize) -> Option<&'static str> {
-        let is_lost = self.lost_moves().is_some();
+        let is_lost = self.moves_to_undo_loss().is_some();
         let is_for_start = if is_built_in(&self.lesson.file) {
             is_lost && index > 0
         } else {

@@ -13,22 +13,22 @@
 
 use super::{Page, Runner};
 use crate::i18n::Language;
-use crate::teaching::lesson::format::{Choice, TaskKind};
+use crate::teaching::lesson::format::{AnswerOption, TaskKind};
 use crate::teaching::lesson::markup::{Block, Span};
 use crate::teaching::lesson::sheet::{Click, SheetItem, TextRole};
 
 // Buttons look like options.
-const SELECTED_BUTTON: TextRole = TextRole::OpenOption(true);
-const UNSELECTED_BUTTON: TextRole = TextRole::OpenOption(false);
+const SELECTED_BUTTON: TextRole = TextRole::OpenOption { is_selected: true };
+const UNSELECTED_BUTTON: TextRole = TextRole::OpenOption { is_selected: false };
 
 impl Runner {
     /// The items of the current page, in display order.
-    pub fn items(&self) -> Vec<SheetItem> {
+    pub fn page_items(&self) -> Vec<SheetItem> {
         let mut items = match self.page {
             Page::Text => self.task_items(),
             Page::Exercise if self.is_mission() => self.mission_items(),
             Page::Exercise => self.exercise_items(),
-            Page::Animation(_) if self.ends_with_verdict() => self.answer_items(),
+            Page::Animation(_) if self.ends_with_answer_verdict() => self.answer_items(),
             Page::Animation(_) => self.beat_items(),
             Page::Answer => self.answer_items(),
             Page::Exam => self.exam_items(),
@@ -47,18 +47,18 @@ impl Runner {
         let tone = if is_question { TextRole::Important } else { TextRole::Explanation };
         let mut items = vec![SheetItem::new(TextRole::Explanation, introduction), SheetItem::new(tone, main)];
 
-        for (index, option) in self.options().into_iter().enumerate() {
-            let is_selected = self.chosen() == Some(index);
-            let item = SheetItem::new(TextRole::OpenOption(is_selected), option);
-            items.push(item.keyed(option_key(index), Click::Option(index)));
+        for (index, option) in self.answer_options().into_iter().enumerate() {
+            let is_selected = self.chosen_option() == Some(index);
+            let item = SheetItem::new(TextRole::OpenOption { is_selected }, option);
+            items.push(item.with_key(option_key(index), Click::ChooseOption(index)));
         }
         items
     }
 
-    /// On the page that asks for a guess, the note that it is not scored. It is not among the [items](Runner::items),
-    /// because an exported page keeps no score.
-    pub(crate) fn guess_note(&self) -> Option<&str> {
-        let is_guess = self.page == Page::Text && self.lesson.is_guess(self.task().id.get_ref());
+    /// On the page that asks for a guess, the note that it is not scored. It is not among the
+    /// [items](Runner::page_items), because an exported page keeps no score.
+    pub(crate) fn unscored_guess_note(&self) -> Option<&str> {
+        let is_guess = self.page == Page::Text && self.lesson.is_unscored_guess(self.task().id.get_ref());
         is_guess.then(|| self.language.catalog().get("story.guess"))
     }
 
@@ -67,10 +67,10 @@ impl Runner {
         let mut items = self.task_items();
         items.extend(self.condition_items());
         if let Some(event_count) = self.event_score() {
-            items.push(SheetItem::plain(TextRole::Earlier, self.language.catalog().format(&event_count)));
+            items.push(SheetItem::plain(TextRole::EarlierText, self.language.catalog().format(&event_count)));
         }
         if let Some(hint) = self.newest_hint() {
-            items.push(SheetItem::new(TextRole::Hint, hint).keyed("?", Click::None));
+            items.push(SheetItem::new(TextRole::Hint, hint).with_key("?", Click::None));
         }
         items.extend(self.result_item());
         items
@@ -80,18 +80,21 @@ impl Runner {
     fn result_item(&self) -> Option<SheetItem> {
         if self.is_solved() && !self.is_measuring_layout {
             let text = self.language.catalog().get("story.solved");
-            return Some(SheetItem::plain(TextRole::Right, text).keyed("-", Click::None));
+            return Some(SheetItem::plain(TextRole::CorrectOption, text).with_key("-", Click::None));
         }
         self.loss_notice().map(|notice| SheetItem::new(TextRole::Conclusion, notice))
     }
 
-    /// The title and the goals of a mission. A hint, or the notice of a played win, takes the place of its introduction.
+    /// The title and the goals of a mission. A hint, or the notice of an autoplayed win, takes the place of its
+    /// introduction.
     fn mission_items(&self) -> Vec<SheetItem> {
         let mut items =
             vec![SheetItem::plain(TextRole::Important, self.mission_heading().unwrap_or_default())];
         items.push(match self.newest_hint() {
-            _ if self.has_played_win() => SheetItem::new(TextRole::Conclusion, self.played_win_notice()),
-            Some(hint) => SheetItem::new(TextRole::Hint, hint).keyed("?", Click::None),
+            _ if self.is_won_without_credit() => {
+                SheetItem::new(TextRole::Conclusion, self.played_win_notice())
+            }
+            Some(hint) => SheetItem::new(TextRole::Hint, hint).with_key("?", Click::None),
             None => SheetItem::new(TextRole::Explanation, self.fill(&self.task().text, self.initial_facts())),
         });
         items.extend(self.condition_items());
@@ -100,7 +103,7 @@ impl Runner {
 
     fn condition_items(&self) -> Vec<SheetItem> {
         let mut items = Vec::new();
-        for (index, (mut condition, is_met)) in self.conditions().into_iter().enumerate() {
+        for (index, (mut condition, is_met)) in self.conditions_with_status().into_iter().enumerate() {
             if !is_met
                 && let Some(reason) = self.why_not_counted(index)
                 && let Some(last) = condition.last_mut()
@@ -109,9 +112,10 @@ impl Runner {
             }
 
             // A solution may break a condition for a while, so it is marked only once the exercise is lost.
-            let is_broken = !is_met && self.lost_moves().is_some() && self.held_at_start(index);
-            let tone = if is_broken { TextRole::BrokenCondition } else { TextRole::Condition(is_met) };
-            items.push(SheetItem::new(tone, condition).keyed("-", Click::None));
+            let is_broken = !is_met && self.moves_to_undo_loss().is_some() && self.held_at_start(index);
+            let tone =
+                if is_broken { TextRole::ConditionNoLongerMet } else { TextRole::Condition { is_met } };
+            items.push(SheetItem::new(tone, condition).with_key("-", Click::None));
         }
         items
     }
@@ -119,21 +123,24 @@ impl Runner {
     /// If a condition holds in a spoiled run, the catalog key of the reason why that does not count.
     fn why_not_counted(&self, condition: usize) -> Option<&'static str> {
         let turn = self.learner_run().filter(|turn| turn.attempt.is_lost)?;
-        let condition = self.task().expect.get(condition).filter(|it| it.is_true(&turn.facts()))?;
+        let condition = self.task().win_conditions.get(condition).filter(|it| it.is_true(&turn.facts()))?;
         let came_with_mistake = turn.attempt.is_met_by_spoiling_move(condition);
         Some(if came_with_mistake { "exercise.wrong-way" } else { "exercise.too-late" })
     }
 
     fn held_at_start(&self, condition: usize) -> bool {
-        self.task().expect.get(condition).is_some_and(|condition| condition.is_true(self.initial_facts()))
+        self.task()
+            .win_conditions
+            .get(condition)
+            .is_some_and(|condition| condition.is_true(self.initial_facts()))
     }
 
     /// A reminder of the task and of the learner's answer, while a beat plays.
     fn beat_items(&self) -> Vec<SheetItem> {
         let answer = self.answer_statement().unwrap_or_default();
         vec![
-            SheetItem::new(TextRole::Earlier, self.task_text().main),
-            SheetItem::new(TextRole::Earlier, answer),
+            SheetItem::new(TextRole::EarlierText, self.task_text().main),
+            SheetItem::new(TextRole::EarlierText, answer),
         ]
     }
 
@@ -142,17 +149,17 @@ impl Runner {
     fn answer_items(&self) -> Vec<SheetItem> {
         let task = self.task();
         let mut items = Vec::new();
-        if task.kind == TaskKind::Predict && !self.ends_with_verdict() {
+        if task.kind == TaskKind::Predict && !self.ends_with_answer_verdict() {
             items.push(SheetItem::new(TextRole::Explanation, self.task_text().main));
         }
         for (index, option) in task.options.iter().enumerate() {
             items.push(self.marked_option(index, option));
         }
-        if self.ends_with_verdict() {
+        if self.ends_with_answer_verdict() {
             items.retain(|item| item.role != TextRole::OtherOption);
         }
 
-        if let Some(chosen) = self.chosen()
+        if let Some(chosen) = self.chosen_option()
             && self.correct_option() != Some(chosen)
         {
             items.push(SheetItem::new(TextRole::Explanation, self.why_wrong(chosen)));
@@ -166,13 +173,13 @@ impl Runner {
     }
 
     /// An option after the learner has answered. It begins with a label if it is the chosen or the correct one.
-    fn marked_option(&self, index: usize, option: &Choice) -> SheetItem {
-        let is_chosen = self.chosen() == Some(index);
+    fn marked_option(&self, index: usize, option: &AnswerOption) -> SheetItem {
+        let is_chosen = self.chosen_option() == Some(index);
         let is_correct = self.correct_option() == Some(index);
         let (tone, label_key) = match (is_chosen, is_correct) {
-            (true, true) => (TextRole::Answer(is_correct), Some("diagram.mine-right")),
-            (true, false) => (TextRole::Answer(is_correct), Some("diagram.mine")),
-            (false, true) => (TextRole::Right, Some("diagram.right")),
+            (true, true) => (TextRole::Answer { is_correct }, Some("diagram.mine-right")),
+            (true, false) => (TextRole::Answer { is_correct }, Some("diagram.mine")),
+            (false, true) => (TextRole::CorrectOption, Some("diagram.right")),
             (false, false) => (TextRole::OtherOption, None),
         };
 
@@ -182,7 +189,7 @@ impl Runner {
         {
             first_block.spans.insert(0, self.option_label(key));
         }
-        SheetItem::new(tone, blocks).keyed(option_key(index), Click::None)
+        SheetItem::new(tone, blocks).with_key(option_key(index), Click::None)
     }
 
     /// The label with this catalog key, followed by a space except in Chinese.
@@ -195,10 +202,13 @@ impl Runner {
     /// The exam question, or its answer. The question is about the correct protocol, which the picture may not show.
     fn exam_items(&self) -> Vec<SheetItem> {
         let mut items = Vec::new();
-        if self.page == Page::Exam && self.has_cluster() && !self.facts().injected_bugs.is_empty() {
-            items.push(SheetItem::plain(TextRole::Earlier, self.language.catalog().get("exam.broken-run")));
+        if self.page == Page::Exam && self.draws_nodes() && !self.facts().injected_bugs.is_empty() {
+            items.push(SheetItem::plain(
+                TextRole::EarlierText,
+                self.language.catalog().get("exam.broken-run"),
+            ));
         }
-        items.extend(self.exam().into_iter().map(|(tone, blocks)| SheetItem::new(tone, blocks)));
+        items.extend(self.exam_text().into_iter().map(|(tone, blocks)| SheetItem::new(tone, blocks)));
         items
     }
 
@@ -207,18 +217,21 @@ impl Runner {
         let catalog = self.language.catalog();
         let mut items = self.exam_items();
         if items.is_empty() {
-            let (heading, summary) = self.summary();
-            items.push(SheetItem::marked(TextRole::Right, catalog.get("course.lesson-done")));
-            items.push(SheetItem::plain(TextRole::Earlier, heading));
+            let (heading, summary) = self.closing_summary();
+            items.push(SheetItem::with_role_marker(
+                TextRole::CorrectOption,
+                catalog.get("course.lesson-done"),
+            ));
+            items.push(SheetItem::plain(TextRole::EarlierText, heading));
             items.push(SheetItem::plain(TextRole::Conclusion, summary));
         }
 
-        if let Some(next) = self.next {
-            if let Some(question) = self.open_question() {
+        if let Some(next) = self.next_in_course {
+            if let Some(question) = self.teaser_for_next_lesson() {
                 items.push(SheetItem::plain(TextRole::Important, question));
             }
-            let next_button = SheetItem::plain(SELECTED_BUTTON, next.announcement(catalog));
-            items.push(next_button.keyed("space", Click::Next));
+            let next_button = SheetItem::plain(SELECTED_BUTTON, next.button_text(catalog));
+            items.push(next_button.with_key("space", Click::NextLesson));
         }
 
         items.extend(self.exit_buttons());
@@ -231,11 +244,11 @@ impl Runner {
         let mut items = Vec::new();
         if self.offers_exam() {
             let exam_button = SheetItem::plain(UNSELECTED_BUTTON, catalog.get("story.try-exam"));
-            items.push(exam_button.keyed("e", Click::Exam));
+            items.push(exam_button.with_key("e", Click::OpenExam));
         }
 
         let leave_button = SheetItem::plain(UNSELECTED_BUTTON, catalog.get("diagram.enough"));
-        items.push(leave_button.keyed("esc", Click::Leave));
+        items.push(leave_button.with_key("esc", Click::LeaveLesson));
         items
     }
 

@@ -8,7 +8,7 @@ use std::ops::Range;
 
 /// The learner's moves in an exercise.
 #[derive(Debug)]
-pub(crate) struct KeptMoves {
+pub(crate) struct SavedExerciseMoves {
     events: Vec<Event>,
     /// Those that one key has made together, by their indexes.
     phases: Vec<Range<u64>>,
@@ -16,20 +16,23 @@ pub(crate) struct KeptMoves {
 
 impl Runner {
     /// The moves in the current task, if it is an exercise.
-    pub(crate) fn kept_moves(&self) -> Option<KeptMoves> {
+    pub(crate) fn exercise_moves(&self) -> Option<SavedExerciseMoves> {
         let turn = self.learner_run().filter(|_| !self.lesson.is_mission(self.task_index))?;
         let history = turn.run.history();
 
         // The learner's run begins with the events of the lesson.
         let mut events: Vec<Event> =
             history.moments_to(history.cursor()).map(|moment| moment.event.clone()).collect();
-        let first_move = events.len().saturating_sub(turn.attempt.events() as usize);
-        Some(KeptMoves { events: events.split_off(first_move), phases: self.progress().phases.clone() })
+        let first_move = events.len().saturating_sub(turn.attempt.event_count() as usize);
+        Some(SavedExerciseMoves {
+            events: events.split_off(first_move),
+            phases: self.progress().phases.clone(),
+        })
     }
 
     /// Whether the learner has rewound the exercise, and has undone every move since.
     #[cfg(feature = "screen")]
-    pub(crate) fn has_rewind_to_undo(&self) -> bool {
+    pub(crate) fn can_undo_rewind(&self) -> bool {
         self.move_count() == 0 && !self.progress().rewound.is_empty()
     }
 
@@ -41,9 +44,9 @@ impl Runner {
     }
 
     /// Makes these moves in the exercise with this index. If its file has changed so that they fail, it starts over.
-    pub(crate) fn resume_exercise(&mut self, index: usize, moves: &KeptMoves) {
+    pub(crate) fn resume_exercise(&mut self, index: usize, moves: &SavedExerciseMoves) {
         let task = &self.lesson.tasks[index];
-        if task.kind != TaskKind::Act || self.lesson.is_mission(index) {
+        if task.kind != TaskKind::Exercise || self.lesson.is_mission(index) {
             return;
         }
 

@@ -3,11 +3,11 @@
 use super::{LearnerRun, Runner};
 use crate::model::{Event, MessageId, NodeId, NodeSet, PartitionGroups, UiText};
 use crate::sim::script::ScriptCommand;
-use crate::teaching::lesson::solver::moves::{key_verb, request_value};
+use crate::teaching::lesson::solver::moves::{request_value, verb_of_event};
 
 impl Runner {
     /// The move of the key with this verb, given the selected node and message, or else why it has none.
-    pub(crate) fn key_move(
+    pub(crate) fn move_for_verb(
         &self,
         verb: &str,
         node: NodeId,
@@ -17,7 +17,7 @@ impl Runner {
         let event = self.intended_move(turn, verb, node, message);
         let event = event.map_err(|reason| UiText::plain(reason).with("node", node))?;
 
-        self.lesson.allows(self.task_index, &ScriptCommand::from(event.clone()))?;
+        self.lesson.check_allowed(self.task_index, &ScriptCommand::from(event.clone()))?;
         turn.run.cluster().check(&event)?;
         Ok(event)
     }
@@ -65,8 +65,9 @@ impl Runner {
 
     /// Whether a move would at once bring about what the exercise must avoid.
     #[cfg(feature = "screen")]
-    pub(crate) fn is_to_avoid(&self, event: &Event) -> bool {
-        let Some((turn, avoid)) = self.learner_run().zip(self.lesson.avoid(self.task_index)) else {
+    pub(crate) fn would_lose_at_once(&self, event: &Event) -> bool {
+        let Some((turn, avoid)) = self.learner_run().zip(self.lesson.losing_condition(self.task_index))
+        else {
             return false;
         };
         let mut cluster = turn.run.cluster().fork();
@@ -75,7 +76,7 @@ impl Runner {
 
     /// Whether the learner can select what a move acts on, and then make it with one key.
     pub(super) fn has_key_for(&self, event: &Event) -> bool {
-        let shown = self.lesson.show(self.task_index).nodes;
+        let shown = self.lesson.visibility(self.task_index).nodes;
         if let Event::Deliver(id) | Event::Drop(id) = event {
             let facts = self.facts();
             let message =
@@ -88,8 +89,8 @@ impl Runner {
 
     /// The first node with which a key makes this move.
     pub(crate) fn node_to_select(&self, event: &Event) -> Option<NodeId> {
-        let verb = key_verb(event)?;
-        let mut shown = self.lesson.show(self.task_index).nodes.iter();
-        shown.find(|node| self.key_move(verb, *node, None).is_ok_and(|made| made == *event))
+        let verb = verb_of_event(event)?;
+        let mut shown = self.lesson.visibility(self.task_index).nodes.iter();
+        shown.find(|node| self.move_for_verb(verb, *node, None).is_ok_and(|made| made == *event))
     }
 }

@@ -5,7 +5,7 @@
 //! mention it either.
 
 use super::Runner;
-use crate::diagram::board::focus::Part;
+use crate::diagram::board::filter::PicturePart;
 use crate::explain::step::{Explanation, Sentence};
 use crate::i18n::Language;
 use crate::model::UiText;
@@ -14,7 +14,7 @@ use crate::teaching::lesson::Lesson;
 impl Lesson {
     /// Switches a text to the variant that does without the fields which the task with this index does not show.
     pub(crate) fn leave_out_hidden_fields(&self, task: usize, text: &mut UiText) {
-        let shown = &self.show(task).fields;
+        let shown = &self.visibility(task).fields;
         for hidden in self.setup.profile().fields.iter().filter(|field| !shown.contains(field)) {
             leave_out(hidden.why_name, text);
         }
@@ -25,15 +25,19 @@ impl Runner {
     /// Rewords an explanation for the current page. `None` if it cannot be said in the page's terms.
     pub(super) fn in_known_terms(&self, mut explanation: Explanation) -> Option<Explanation> {
         // A mission is played in the lab, which names every bug.
-        if self.hides(Part::Bug, self.task_index) && !self.lesson.is_mission(self.task_index) {
-            explanation.sentences.iter_mut().chain(&mut explanation.gist).for_each(Sentence::omit_bug);
+        if self.hides(PicturePart::Bug, self.task_index) && !self.lesson.is_mission(self.task_index) {
+            explanation
+                .sentences
+                .iter_mut()
+                .chain(&mut explanation.short_main_sentence)
+                .for_each(Sentence::remove_bug_remark);
         }
 
-        if self.lesson.show(self.task_index).hides_ballots() {
+        if self.lesson.visibility(self.task_index).hides_ballots() {
             return self.without_ballots(&explanation);
         }
 
-        for sentence in explanation.sentences.iter_mut().chain(&mut explanation.gist) {
+        for sentence in explanation.sentences.iter_mut().chain(&mut explanation.short_main_sentence) {
             self.lesson.leave_out_hidden_fields(self.task_index, &mut sentence.text);
         }
         Some(explanation)
@@ -41,7 +45,7 @@ impl Runner {
 
     /// Only the outcome, because the causes in Paxos are about ballots.
     fn without_ballots(&self, explanation: &Explanation) -> Option<Explanation> {
-        let mut outcome = explanation.sentences.get(explanation.outcome)?.clone();
+        let mut outcome = explanation.sentences.get(explanation.main_sentence_index)?.clone();
         leave_out("ballot", &mut outcome.text);
 
         // A ballot such as `1.n4` may also be part of a message's label.

@@ -9,18 +9,18 @@
 use super::board::RunView;
 use super::{Page, Runner};
 use crate::diagram::areas::Area;
-use crate::diagram::board::focus::Part;
-use crate::diagram::board::layout::{BoardLayout, Needs};
+use crate::diagram::board::filter::PicturePart;
+use crate::diagram::board::layout::{BoardLayout, NeededRows};
 use crate::diagram::placement::Placement;
 use crate::diagram::{Animation, Diagram, Visibility};
 use crate::model::Facts;
 use crate::teaching::lesson::format::TaskKind;
 use crate::teaching::lesson::sheet::SheetItem;
+use crate::teaching::lesson::sheet::pages::largest_unbreakable_block;
 use crate::teaching::lesson::sheet::pages::total_rows;
-use crate::teaching::lesson::sheet::pages::unbroken_rows;
 use arrange::{ExcerptUse, Picture};
 use frame::TextRows;
-use frame::{Frame, text_columns};
+use frame::{ScreenDivision, text_columns};
 use std::sync::Arc;
 
 mod arrange;
@@ -36,11 +36,11 @@ pub struct PageLayout {
     /// The diagram, or two of them for a comparison.
     pub diagrams: Vec<Placement>,
     /// The whole area of the diagrams.
-    pub area: Area,
+    pub diagram_area: Area,
     /// The area of the tutorial excerpt. It has no rows if there is no room.
-    pub code: Area,
+    pub excerpt_area: Area,
     /// The area of the text.
-    pub text: Area,
+    pub text_area: Area,
 }
 
 /// The layout of a task, with that of each board.
@@ -52,12 +52,16 @@ pub(crate) struct TaskLayout {
 }
 
 impl TaskLayout {
-    fn new(area: Area, (code, boards): (Area, Vec<BoardLayout>), text_area: Area) -> TaskLayout {
+    fn new(
+        diagram_area: Area,
+        (excerpt_area, boards): (Area, Vec<BoardLayout>),
+        text_area: Area,
+    ) -> TaskLayout {
         let page = PageLayout {
             diagrams: boards.iter().map(BoardLayout::placement).collect(),
-            area,
-            code,
-            text: text_area,
+            diagram_area,
+            excerpt_area,
+            text_area,
         };
         TaskLayout { page, boards }
     }
@@ -65,53 +69,55 @@ impl TaskLayout {
 
 impl Runner {
     /// The layout of the current task on a screen of this size. `page_items` returns the items of a page.
-    pub fn layouts(
+    pub fn page_layout(
         &mut self,
         size: (u16, u16),
         page_items: &dyn Fn(&Runner) -> Vec<SheetItem>,
     ) -> PageLayout {
         let text = self.text_rows(&page_items(self), text_columns(size.0).into());
-        self.task_layout(size, text, &self.views()).page
+        self.task_layout(size, text, &self.run_views()).page
     }
 
     /// Whether a screen of this size shows the page's whole text at once, and the essential rows of its excerpt.
     pub(in crate::teaching::lesson) fn fits_on(&mut self, size: (u16, u16)) -> bool {
-        let text = self.text_rows(&self.items(), text_columns(size.0).into());
-        let PageLayout { code, text: words, .. } = self.task_layout(size, text, &self.views()).page;
-        let code_rows =
-            self.excerpt().map_or(0, |excerpt| excerpt.essential_rows(self.language, code.columns).len());
-        text.total <= words.rows.into() && code_rows <= code.rows.into()
+        let text = self.text_rows(&self.page_items(), text_columns(size.0).into());
+        let PageLayout { excerpt_area, text_area: words, .. } =
+            self.task_layout(size, text, &self.run_views()).page;
+        let code_rows = self
+            .excerpt()
+            .map_or(0, |excerpt| excerpt.rows_without_comments(self.language, excerpt_area.columns).len());
+        text.total <= words.rows.into() && code_rows <= excerpt_area.rows.into()
     }
 
     /// Measures the text of the current page, which has these items.
     pub(crate) fn text_rows(&self, items: &[SheetItem], columns: usize) -> TextRows {
-        let unbroken = unbroken_rows(items, columns);
+        let unbroken = largest_unbreakable_block(items, columns);
         // An answer shares the screen with its explanation if it can, and an exercise with its conditions.
         let belongs_together =
             matches!((self.page, self.task().kind), (Page::Answer, TaskKind::Predict) | (Page::Exercise, _));
         TextRows {
             total: total_rows(items, columns),
-            unbroken,
-            instructions: 0,
+            largest_unbreakable_block: unbroken,
+            exercise_instructions: 0,
             prefers_one_page: belongs_together || unbroken > 0,
         }
     }
 
-    /// The layout of the current page, which has this text and these [views](Runner::views).
+    /// The layout of the current page, which has this text and these [views](Runner::run_views).
     pub(crate) fn task_layout(&mut self, size: (u16, u16), text: TextRows, views: &[RunView]) -> TaskLayout {
         let frame = self.frame(size);
         let diagrams = self.still_diagrams(self.task_index);
         let picture = self.page_picture(&diagrams, views);
-        let needs = picture.needs(size.0);
+        let needs = picture.needed_rows(size.0);
 
         // An exercise is played on its arrows.
-        let least_rows = if self.page == Page::Exercise { needs.messages } else { needs.state };
+        let least_rows = if self.page == Page::Exercise { needs.for_one_message } else { needs.for_state };
         let mut rows = frame.picture_rows(needs, text, least_rows);
         if picture.boards.is_empty() {
-            rows = rows.min(needs.whole + 1);
+            rows = rows.min(needs.for_everything + 1);
         }
 
-        let gap = u16::from(rows > needs.parts.min(needs.messages + ROWS_BEFORE_GAP));
+        let gap = u16::from(rows > needs.for_all_parts.min(needs.for_one_message + ROWS_BEFORE_GAP));
         let columns = picture.columns(size.0);
         let area = Area { column: (size.0 - columns) / 2, row: frame.body.row, columns, rows: rows - gap };
         TaskLayout::new(area, picture.place(area), frame.text_area(rows))
@@ -125,7 +131,7 @@ impl Runner {
     }
 
     /// How the lesson divides a screen of this size.
-    fn frame(&mut self, size: (u16, u16)) -> Frame {
+    fn frame(&mut self, size: (u16, u16)) -> ScreenDivision {
         if let Some((known_size, language, frame)) = self.frame
             && (known_size, language) == (size, self.language)
         {
@@ -133,24 +139,25 @@ impl Runner {
         }
 
         let needs = self.largest_needs(size.0);
-        let frame = Frame::new(size, needs, self.lesson.story.is_some());
+        let frame = ScreenDivision::new(size, needs, self.lesson.story.is_some());
         self.frame = Some((size, self.language, frame));
         frame
     }
 
     /// The rows that the pictures of all tasks need at most.
-    fn largest_needs(&self, columns: u16) -> Needs {
-        let mut largest = Needs::default();
-        for task in (0..self.playthrough.played_tasks.len()).filter(|task| !self.hides(Part::Cluster, *task))
+    fn largest_needs(&self, columns: u16) -> NeededRows {
+        let mut largest = NeededRows::default();
+        for task in
+            (0..self.playthrough.played_tasks.len()).filter(|task| !self.hides(PicturePart::Cluster, *task))
         {
             let diagrams = self.still_diagrams(task);
             let picture = Picture {
                 language: self.language,
                 boards: self.board_sizes(task, &diagrams),
-                excerpt: self.lesson.quote(task).map(|quote| quote.excerpt),
+                excerpt: self.lesson.excerpt_of_task(task).map(|quote| quote.excerpt),
                 excerpt_use: ExcerptUse::Followed,
             };
-            largest = largest.combine(picture.needs(columns), u16::max);
+            largest = largest.combine(picture.needed_rows(columns), u16::max);
         }
         largest
     }
@@ -158,11 +165,11 @@ impl Runner {
     /// The picture of the task, with room for what its current page shows.
     fn page_picture<'a>(&self, diagrams: &'a [Vec<Diagram>], views: &[RunView]) -> Picture<'a> {
         let mut boards =
-            if self.has_cluster() { self.board_sizes(self.task_index, diagrams) } else { Vec::new() };
+            if self.draws_nodes() { self.board_sizes(self.task_index, diagrams) } else { Vec::new() };
         for (board, view) in boards.iter_mut().zip(views) {
-            board.fit_to(&view.diagram, &view.overview);
+            board.fit_to(&view.diagram, &view.board_state);
             if self.page == Page::Exercise {
-                board.prefer_deliverable(&view.diagram, &view.overview);
+                board.fit_deliverable_messages_only(&view.diagram, &view.board_state);
             }
         }
 
@@ -187,7 +194,7 @@ impl Runner {
     /// Like [`Runner::diagrams`], without the steps of the animations. A layout does not wait for their replay: a tally
     /// that appears only on the way fits into the lower edge of its card.
     fn still_diagrams(&self, task: usize) -> Vec<Vec<Diagram>> {
-        let show = self.lesson.show(task);
+        let show = self.lesson.visibility(task);
         let states = self.task_states(task);
 
         let main_diagrams = states.iter().map(|facts| Diagram::of(facts, show)).collect();
@@ -198,8 +205,8 @@ impl Runner {
     /// The state at the start of the task, the state after each beat, and that of the learner's run, if any.
     fn task_states(&self, task: usize) -> Vec<Arc<Facts>> {
         let mut states: Vec<Arc<Facts>> = self.playthrough.played_tasks[task]
-            .checkpoints()
-            .map(|checkpoint| checkpoint.facts.clone())
+            .played_states()
+            .map(|played_state| played_state.facts.clone())
             .collect();
         if let Some(turn) = &self.progress[task].turn {
             states.push(turn.facts());
@@ -209,14 +216,15 @@ impl Runner {
 
     /// The diagram of each step in the animations of the task's beats.
     fn animated_diagrams(&self) -> Vec<Diagram> {
-        let show = self.lesson.show(self.task_index);
+        let show = self.lesson.visibility(self.task_index);
         let history = self.playthrough.run.history();
         let played = self.played();
 
         let mut diagrams = Vec::new();
         for (beat, end) in played.after_beats.iter().enumerate() {
-            let animation = Animation::between(history, played.before(beat).moment, end.moment, show);
-            for round in animation.rounds {
+            let animation =
+                Animation::between(history, played.state_before_beat(beat).moment, end.moment, show);
+            for round in animation.waves {
                 diagrams.extend(round.steps.into_iter().map(|step| step.diagram));
             }
         }

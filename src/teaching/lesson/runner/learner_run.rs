@@ -37,7 +37,7 @@ impl Runner {
     }
 
     /// The description of each condition, and whether it is met now or, in a mission, has been reached.
-    pub fn conditions(&self) -> Vec<(Vec<Block>, bool)> {
+    pub fn conditions_with_status(&self) -> Vec<(Vec<Block>, bool)> {
         if let Some(goals) = self.mission_goals() {
             return goals;
         }
@@ -47,7 +47,7 @@ impl Runner {
         let Some(descriptions) = task.condition_texts.get(self.language) else { return Vec::new() };
 
         let mut aims = Vec::new();
-        for (description, condition) in descriptions.iter().zip(&task.expect) {
+        for (description, condition) in descriptions.iter().zip(&task.win_conditions) {
             let is_met = match self.current_turn() {
                 Some(turn) => turn.attempt.meets(condition, &facts),
                 None => condition.is_true(&facts),
@@ -63,20 +63,20 @@ impl Runner {
     }
 
     /// Runs a script command in the learner's run. Fails if it is not the learner's turn or the command is not allowed.
-    pub fn act(&mut self, line: &str, listener: Listener<'_>) -> Result<(), CommandError> {
+    pub fn run_command(&mut self, line: &str, listener: Listener<'_>) -> Result<(), CommandError> {
         let Some(turn) = self.current_turn() else {
             return Err(UiText::plain("lesson.not-your-turn").into());
         };
         // A blank line or a comment is no command.
         let Some(command) = turn.run.parse(line)? else { return Ok(()) };
 
-        self.lesson.allows(self.task_index, &command)?;
-        self.change(|run| run.run(command, listener))?;
+        self.lesson.check_allowed(self.task_index, &command)?;
+        self.change_learner_run(|run| run.run(command, listener))?;
         Ok(())
     }
 
     /// Changes the learner's own run, and checks the conditions.
-    pub fn change<T>(
+    pub fn change_learner_run<T>(
         &mut self,
         action: impl FnOnce(&mut Session) -> Result<T, CommandError>,
     ) -> Result<T, CommandError> {
@@ -102,21 +102,21 @@ impl Runner {
 
     /// Undoes the learner's last step. Returns false if there is none.
     pub fn undo(&mut self) -> bool {
-        if self.current_turn().is_none_or(|turn| turn.attempt.events() == 0) {
+        if self.current_turn().is_none_or(|turn| turn.attempt.event_count() == 0) {
             return false;
         }
-        self.change(|run| run.run(ScriptCommand::Back(1), &mut |_| {})).is_ok()
+        self.change_learner_run(|run| run.run(ScriptCommand::Back(1), &mut |_| {})).is_ok()
     }
 
     /// Whether the page belongs to an exercise in which the learner has moved. A mission is rewound in the lab.
     pub(crate) fn can_start_over(&self) -> bool {
-        let has_moved = self.learner_run().is_some_and(|turn| turn.attempt.events() > 0);
+        let has_moved = self.learner_run().is_some_and(|turn| turn.attempt.event_count() > 0);
         has_moved && !self.lesson.is_mission(self.task_index) && !self.is_past_tasks()
     }
 
     /// Gives the learner a new run from the start of the exercise. The hints that were seen and the best score stay.
     pub(crate) fn start_over(&mut self) {
-        let moves = self.kept_moves().filter(|_| self.move_count() > 0);
+        let moves = self.exercise_moves().filter(|_| self.move_count() > 0);
         let TaskProgress { guidance, shown_hints, mut rewound, .. } = take(self.progress_mut());
         rewound.extend(moves);
         *self.progress_mut() = TaskProgress { guidance, shown_hints, rewound, ..TaskProgress::default() };
@@ -129,34 +129,34 @@ impl Runner {
     /// Explains up to this many of the learner's last moves together, as the lab does.
     pub(crate) fn explain_moves(&self, count: u64) -> Option<Explanation> {
         let turn = self.current_turn()?;
-        let own_moves = count.min(turn.attempt.events());
+        let own_moves = count.min(turn.attempt.event_count());
         self.in_known_terms(Explanation::of_last_steps(turn.run.history(), own_moves as usize)?)
     }
 
     /// The goal, if its events are counted.
     fn scored_goal(&self) -> Option<&Goal> {
         let goal = self.task().goal.as_ref()?;
-        let counts_events = goal.counts_events;
+        let counts_events = goal.scores_by_event_count;
         if counts_events { Some(goal) } else { None }
     }
 
     /// The number of events in this turn, the par and the best score so far, if they are counted.
     pub fn event_score(&self) -> Option<UiText> {
-        let par = self.scored_goal()?.par.as_ref().map(|par| *par.get_ref());
+        let par = self.scored_goal()?.par_events.as_ref().map(|par| *par.get_ref());
         let turn = self.current_turn()?;
-        let key = if self.record.best.is_some() { "lesson.events-best" } else { "lesson.events" };
-        let text = UiText::plain(key).with("count", turn.attempt.events());
-        Some(text.with("par", par).with("best", self.record.best))
+        let key = if self.record.fewest_events.is_some() { "lesson.events-best" } else { "lesson.events" };
+        let text = UiText::plain(key).with("count", turn.attempt.event_count());
+        Some(text.with("par", par).with("best", self.record.fewest_events))
     }
 
     /// How the learner's solution compares with the best one, if events are counted.
     pub(super) fn comparison_with_par(&self) -> Option<UiText> {
         let goal = self.scored_goal()?;
-        let par = *goal.par.as_ref()?.get_ref();
+        let par = *goal.par_events.as_ref()?.get_ref();
 
         let events = if self.is_measuring_layout {
             // Choose the longest sentence that can occur. A proven par cannot be beaten.
-            Some(if goal.par_proven { par + 1 } else { par.saturating_sub(1) })
+            Some(if goal.must_prove_par { par + 1 } else { par.saturating_sub(1) })
         } else {
             self.solution_length()
         };
@@ -164,7 +164,7 @@ impl Runner {
         let key = match events.map(|events| events.cmp(&par)) {
             None => "lesson.par",
             Some(Ordering::Greater) => "lesson.par-more",
-            Some(Ordering::Equal) if goal.par_proven => "lesson.par-least",
+            Some(Ordering::Equal) if goal.must_prove_par => "lesson.par-least",
             Some(Ordering::Equal) => "lesson.par-known",
             Some(Ordering::Less) => "lesson.par-beaten",
         };
@@ -173,16 +173,16 @@ impl Runner {
 
     /// The number of events in which the learner solved the current task, if they have.
     fn solution_length(&self) -> Option<u64> {
-        self.learner_run()?.attempt.reached
+        self.learner_run()?.attempt.solved_after_events
     }
 
     /// Whether the learner has found a solution and may see the best one.
-    pub fn offers_best(&self) -> bool {
+    pub fn offers_best_solution(&self) -> bool {
         self.is_solved() && self.scored_goal().is_some() && matches!(self.page, Page::Exercise | Page::Answer)
     }
 
     /// Lends the learner's own run to the lab, which may change it. A copy of the path so far is kept.
-    pub fn lend(&mut self) -> Option<Session> {
+    pub fn lend_run_to_lab(&mut self) -> Option<Session> {
         let run = &mut self.progress_mut().turn.as_mut()?.run;
         let copy = run.copy_until(run.history().cursor());
         Some(std::mem::replace(run, copy))
@@ -205,14 +205,14 @@ impl Runner {
             return;
         }
         if let Some(length) = self.solution_length()
-            && self.record.best.is_none_or(|best| length < best)
+            && self.record.fewest_events.is_none_or(|best| length < best)
         {
-            self.record.best = Some(length);
+            self.record.fewest_events = Some(length);
         }
     }
 
-    /// Takes back a run that was [lent](Runner::lend), and checks the conditions.
-    pub fn take_over(&mut self, run: Session) {
+    /// Takes back a run that was [lent](Runner::lend_run_to_lab), and checks the conditions.
+    pub fn take_back_run(&mut self, run: Session) {
         self.check_lent_run(&run);
         if let Some(turn) = &mut self.progress_mut().turn {
             turn.run = run;
@@ -220,7 +220,7 @@ impl Runner {
     }
 
     /// The progress to save.
-    pub fn record(&self) -> LessonRecord {
+    pub fn progress_record(&self) -> LessonRecord {
         let task_id = if self.is_past_tasks() { "end" } else { self.task().id.get_ref() };
         let finished = self.record.finished || self.is_last_task_done();
         let mut record = LessonRecord { task: Some(task_id.into()), finished, ..self.record.clone() };
@@ -228,7 +228,9 @@ impl Runner {
 
         for (task, progress) in self.lesson.tasks.iter().zip(&self.progress) {
             let attempt = progress.turn.as_ref().map(|turn| &turn.attempt);
-            if attempt.is_some_and(|attempt| attempt.reached.is_some() && attempt.mission.is_none()) {
+            if attempt
+                .is_some_and(|attempt| attempt.solved_after_events.is_some() && attempt.mission.is_none())
+            {
                 record.mark_exercise_solved(task.id.get_ref());
             }
         }
@@ -238,13 +240,13 @@ impl Runner {
     /// Resumes a lesson from a saved record. A finished lesson, or one seen only in a test, starts over. Tasks and
     /// options that no longer exist are ignored.
     pub fn resume(&mut self, record: &LessonRecord) {
-        self.record.best = record.best;
+        self.record.fewest_events = record.fewest_events;
         self.resume_missions(record);
         if record.finished {
             return;
         }
         let Some(task_id) = &record.task else { return };
-        let current_task = self.lesson.task(task_id);
+        let current_task = self.lesson.task_index(task_id);
 
         for (task, progress) in self.lesson.tasks.iter().zip(&mut self.progress) {
             progress.shown_hints = record.hints.get(task.id.get_ref()).copied().unwrap_or(0);

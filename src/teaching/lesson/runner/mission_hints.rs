@@ -27,7 +27,7 @@ pub(super) struct MissionHints {
 
 impl MissionHints {
     /// Drops the way, which a new run could not follow, and lets the written hints be shown again.
-    pub fn forget_offers(&mut self) {
+    pub fn forget_suggested_moves(&mut self) {
         self.way = None;
         self.offered.clear();
     }
@@ -56,35 +56,35 @@ impl Runner {
         let hints = &self.progress().mission_hints;
         let facts = run.facts();
 
-        let needs_way = progress.miss(&facts).is_some() && !hints.has_search_failed;
+        let needs_way = progress.met_losing_condition(&facts).is_some() && !hints.has_search_failed;
         let had_offer = hints.offered.contains(&self.goal_index());
-        if needs_way || had_offer || self.follows_way(run) {
+        if needs_way || had_offer || self.follows_winning_script(run) {
             return Vec::new();
         }
 
-        let prefers_search = progress.has_moved_in_goal(facts.step) && !hints.has_search_failed;
+        let prefers_search = progress.has_moved_for_current_goal(facts.step) && !hints.has_search_failed;
         self.fitting_hints(self.hints_of(goal), prefers_search)
     }
 
     /// Whether the next hint is a written one.
-    pub(crate) fn has_goal_hint(&self, run: &Session) -> bool {
+    pub(crate) fn has_written_hint_left(&self, run: &Session) -> bool {
         self.shown_goal_hints() < self.fitting_goal_hints(run).len()
     }
 
     /// Moves on to the next written hint for the current goal.
-    pub(crate) fn ask_for_goal_hint(&mut self) {
+    pub(crate) fn advance_written_hint(&mut self) {
         let goal = self.goal_index();
         *self.progress_mut().mission_hints.shown.entry(goal).or_default() += 1;
-        self.count_hint();
+        self.record_hint_shown();
     }
 
     /// The written hint that was asked for last.
-    pub(crate) fn goal_hint(&self, run: &Session) -> Option<Vec<Block>> {
+    pub(crate) fn current_written_hint(&self, run: &Session) -> Option<Vec<Block>> {
         self.fitting_goal_hints(run).into_iter().nth(self.shown_goal_hints().checked_sub(1)?)
     }
 
     /// Lets the written hints of the current goal be shown again.
-    pub(crate) fn repeat_goal_hints(&mut self) {
+    pub(crate) fn restart_written_hints(&mut self) {
         let goal = self.goal_index();
         self.progress_mut().mission_hints.shown.remove(&goal);
     }
@@ -94,45 +94,47 @@ impl Runner {
     }
 
     /// Whether the run is on the kept way, so that a hint needs no search.
-    pub(crate) fn follows_way(&self, run: &Session) -> bool {
+    pub(crate) fn follows_winning_script(&self, run: &Session) -> bool {
         self.next_move_of_way(run).is_some()
     }
 
-    /// The search for a way, whose result is for [`Runner::keep_way`]. `None` outside a mission.
-    pub(crate) fn search_for_way(
+    /// The search for a way, whose result is for [`Runner::set_winning_script`]. `None` outside a mission.
+    pub(crate) fn search_winning_script(
         &self,
         run: &Session,
     ) -> Option<impl Future<Output = Option<WinningScript>> + use<>> {
         let progress = self.mission_progress()?;
-        let new_run = self.playthrough.run.copy_until(self.played().begin.moment);
-        Some(solver::find(self.lesson.clone(), self.task_index, new_run, run, progress))
+        let new_run = self.playthrough.run.copy_until(self.played().start_state.moment);
+        Some(solver::find_winning_script(self.lesson.clone(), self.task_index, new_run, run, progress))
     }
 
-    pub(crate) fn keep_way(&mut self, way: Option<WinningScript>) {
+    pub(crate) fn set_winning_script(&mut self, way: Option<WinningScript>) {
         let hints = &mut self.progress_mut().mission_hints;
         if way.is_none() {
-            hints.forget_offers();
+            hints.forget_suggested_moves();
         }
         hints.has_search_failed = way.is_none();
         hints.way = way;
     }
 
     /// Continues the way with these arrivals in place of its own, if it still wins then. Returns whether it does.
-    pub(crate) fn reorder_arrivals(&mut self, run: &Session, arrivals: &[Event], are_all: bool) -> bool {
+    pub(crate) fn adopt_delivery_order(&mut self, run: &Session, arrivals: &[Event], are_all: bool) -> bool {
         let (Some(way), Some(progress)) = (&self.progress().mission_hints.way, self.mission_progress())
         else {
             return false;
         };
-        let Some(way) = way.with_arrivals(arrivals, are_all, run, progress, &self.task().expect) else {
+        let Some(way) =
+            way.with_deliveries_instead(arrivals, are_all, run, progress, &self.task().win_conditions)
+        else {
             return false;
         };
-        self.keep_way(Some(way));
+        self.set_winning_script(Some(way));
         true
     }
 
     /// A variant of the kept way whose next request has this value, if a log already holds its own. A second entry with
     /// the same value would look like the first. `None` if there is no need, or if the variant does not win.
-    pub(crate) fn way_with_new_value(&self, run: &Session, new_value: &str) -> Option<WinningScript> {
+    pub(crate) fn winning_script_with_value(&self, run: &Session, new_value: &str) -> Option<WinningScript> {
         let Suggestion::Move(Event::Request(node, value)) = self.next_move_of_way(run)? else { return None };
         if !is_in_any_log(&value, &run.facts()) {
             return None;
@@ -140,17 +142,17 @@ impl Runner {
 
         let way = self.progress().mission_hints.way.as_ref()?;
         let request = Event::Request(node, new_value.into());
-        way.with_move(request, run, self.mission_progress()?, &self.task().expect)
+        way.with_move_instead(request, run, self.mission_progress()?, &self.task().win_conditions)
     }
 
     /// What to do next, on a way that the run follows or that has just been found for it.
-    pub(crate) fn suggestion(&self, run: &Session) -> Option<Suggestion> {
+    pub(crate) fn suggested_move(&self, run: &Session) -> Option<Suggestion> {
         let way = self.progress().mission_hints.way.as_ref()?;
         Some(self.next_move_of_way(run).unwrap_or(Suggestion::GoBack(way.from)))
     }
 
     /// The text of an offer, with a preface if it does not serve the goal on the screen.
-    pub(crate) fn offer_text(&self, offer: &UiText) -> String {
+    pub(crate) fn suggestion_text(&self, offer: &UiText) -> String {
         let catalog = self.language.catalog();
         let text = catalog.format(offer);
         match (&self.progress().mission_hints.way, self.mission_progress()) {
@@ -162,7 +164,7 @@ impl Runner {
     }
 
     /// Holds back the written hints of a goal once a move is offered for it.
-    pub(crate) fn note_offer(&mut self, suggestion: &Suggestion) {
+    pub(crate) fn record_suggestion(&mut self, suggestion: &Suggestion) {
         if !matches!(suggestion, Suggestion::GoBack(_)) {
             let goal = self.goal_index();
             self.progress_mut().mission_hints.offered.insert(goal);

@@ -23,18 +23,18 @@ pub enum ParagraphKind {
     /// The task's text, or a remark about the result.
     Text,
     /// The learner's answer, or the correct one.
-    Answered,
+    GivenAnswer,
     /// The explanation of a beat.
     BeatExplanation {
         /// Whether this is the most recent beat.
         newest: bool,
     },
     /// Why the learner's answer is wrong.
-    Why,
+    WhyWrong,
     /// The conclusion.
     Conclusion,
     /// The result of a search, with its numbers.
-    Proved,
+    SearchResult,
     /// The most recent hint.
     Hint,
 }
@@ -63,8 +63,8 @@ impl Paragraph {
 }
 
 impl Runner {
-    /// The current text. The [options](Runner::options) of a question and the [aims](Runner::conditions) of an exercise
-    /// are separate.
+    /// The current text. The [options](Runner::answer_options) of a question and the
+    /// [aims](Runner::conditions_with_status) of an exercise are separate.
     pub fn text(&self) -> Vec<Paragraph> {
         let mut paragraphs = Vec::from_iter(self.opening_paragraph());
         match self.page {
@@ -87,33 +87,37 @@ impl Runner {
             Page::End => return self.exam_paragraphs(CONCLUSION),
         }
 
-        if self.page == Page::Answer || self.ends_with_verdict() {
-            if let Some(chosen) = self.chosen() {
-                paragraphs.push(Paragraph::new(ParagraphKind::Why, self.correction(chosen)));
+        if self.page == Page::Answer || self.ends_with_answer_verdict() {
+            if let Some(chosen) = self.chosen_option() {
+                paragraphs.push(Paragraph::new(ParagraphKind::WhyWrong, self.correction(chosen)));
             }
             paragraphs.extend(self.outcome());
         }
         for result in self.search_results() {
-            paragraphs.push(Paragraph::new(ParagraphKind::Proved, result));
+            paragraphs.push(Paragraph::new(ParagraphKind::SearchResult, result));
         }
         paragraphs.retain(|paragraph| !paragraph.blocks.is_empty());
         paragraphs
     }
 
     /// The full argument behind the task's text. Empty if it has none, or if the page is not that of the text.
-    pub(crate) fn proof(&self) -> Vec<Block> {
-        if self.page == Page::Text { self.fill(&self.task().proof, self.initial_facts()) } else { Vec::new() }
+    pub(crate) fn full_argument(&self) -> Vec<Block> {
+        if self.page == Page::Text {
+            self.fill(&self.task().full_argument, self.initial_facts())
+        } else {
+            Vec::new()
+        }
     }
 
     /// What a page of a task begins with: the answer that was given, or else the task's text while it still applies.
     fn opening_paragraph(&self) -> Option<Paragraph> {
         if let Some(statement) = self.answer_statement() {
-            return Some(Paragraph::new(ParagraphKind::Answered, statement));
+            return Some(Paragraph::new(ParagraphKind::GivenAnswer, statement));
         }
 
         let shows_task_text = match self.page {
             Page::Exercise => true,
-            Page::Text | Page::Animation(_) => self.task().kind != TaskKind::Act,
+            Page::Text | Page::Animation(_) => self.task().kind != TaskKind::Exercise,
             Page::Answer | Page::Exam | Page::End => false,
         };
         if !shows_task_text {
@@ -123,7 +127,7 @@ impl Runner {
     }
 
     fn exam_paragraphs(&self, kind: ParagraphKind) -> Vec<Paragraph> {
-        self.exam().into_iter().map(|(_, blocks)| Paragraph::new(kind, blocks)).collect()
+        self.exam_text().into_iter().map(|(_, blocks)| Paragraph::new(kind, blocks)).collect()
     }
 
     /// The explanation of the beat with this index.
@@ -167,7 +171,7 @@ impl Runner {
     /// The results of the page's finished searches. During layout, unfinished ones count too, with placeholder numbers.
     pub(super) fn search_results(&self) -> Vec<Vec<Block>> {
         let mut results = Vec::new();
-        for (index, explore) in self.lesson.explores.iter().enumerate() {
+        for (index, explore) in self.lesson.proof_searches.iter().enumerate() {
             let numbers = self.searches.get(&index).and_then(|result| result.get());
             let is_shown = numbers.is_some() || self.is_measuring_layout;
             if !is_shown || !self.cites_search(explore) {
@@ -191,10 +195,10 @@ impl Runner {
     /// The texts of the page that can cite a claim, a search or a source.
     pub(super) fn page_texts(&self) -> Vec<&Translated<Prose>> {
         let task = self.task();
-        let results = task.options.iter().map(|option| &option.why).chain([&task.conclusion]);
+        let results = task.options.iter().map(|option| &option.why_wrong).chain([&task.conclusion]);
         match self.page {
             Page::Text | Page::Exercise => vec![&task.text],
-            Page::Animation(_) if self.ends_with_verdict() => {
+            Page::Animation(_) if self.ends_with_answer_verdict() => {
                 task.beats.iter().map(|beat| &beat.explanation).chain(results).collect()
             }
             Page::Animation(last) => task.beats.iter().take(last + 1).map(|beat| &beat.explanation).collect(),
@@ -208,7 +212,7 @@ impl Runner {
     }
 
     /// The possible answers; empty without a question.
-    pub fn options(&self) -> Vec<Vec<Block>> {
+    pub fn answer_options(&self) -> Vec<Vec<Block>> {
         if self.page != Page::Text {
             return Vec::new();
         }
@@ -216,7 +220,7 @@ impl Runner {
     }
 
     /// The exam question, or the answer on the page after it.
-    pub(crate) fn exam(&self) -> Vec<(TextRole, Vec<Block>)> {
+    pub(crate) fn exam_text(&self) -> Vec<(TextRole, Vec<Block>)> {
         let Some(exam) = self.asked_exam() else { return Vec::new() };
         let question = exam.question(self.language);
         if self.page == Page::Exam {
@@ -227,7 +231,7 @@ impl Runner {
         let mut parts =
             vec![(TextRole::Important, question), (TextRole::Explanation, exam.answer(self.language))];
         if let Some(cite) = &exam.cite {
-            parts.push((TextRole::Earlier, paragraph(format!("({cite})"))));
+            parts.push((TextRole::EarlierText, paragraph(format!("({cite})"))));
         }
         parts
     }
@@ -243,19 +247,19 @@ impl Runner {
     }
 
     /// The heading and the text with which the lesson ends: its rule, or else its objective.
-    pub(crate) fn summary(&self) -> (&str, String) {
+    pub(crate) fn closing_summary(&self) -> (&str, String) {
         let catalog = self.language.catalog();
-        if self.lesson.rule.is_empty() {
+        if self.lesson.takeaway_rule.is_empty() {
             (catalog.get("story.end"), self.objective())
         } else {
-            (catalog.get("story.rule"), self.heading_text(&self.lesson.rule))
+            (catalog.get("story.rule"), self.heading_text(&self.lesson.takeaway_rule))
         }
     }
 
     /// The question at the end of the lesson that leads to the next one, if there is one.
-    pub fn open_question(&self) -> Option<String> {
+    pub fn teaser_for_next_lesson(&self) -> Option<String> {
         let task = self.lesson.tasks.last()?;
-        let blocks = self.fill(&task.conclusion, &self.playthrough.played_tasks.last()?.end().facts);
+        let blocks = self.fill(&task.conclusion, &self.playthrough.played_tasks.last()?.end_state().facts);
         let last_paragraph = Span::concat(&blocks.last()?.spans);
         let text = last_paragraph.trim_end();
 
@@ -271,7 +275,7 @@ impl Runner {
         let mut sources = Vec::new();
         for prose in self.page_texts().into_iter().filter_map(|text| text.get(self.language)) {
             for reference in prose.text.references.iter().filter(|reference| reference.is_source) {
-                sources.extend(self.lesson.source(&reference.id, self.language));
+                sources.extend(self.lesson.citation(&reference.id, self.language));
             }
         }
         sources.dedup();
@@ -282,7 +286,7 @@ impl Runner {
     /// whether that was right. If the question was skipped, it quotes the correct answer there.
     pub(super) fn answer_statement(&self) -> Option<Vec<Block>> {
         let correct = self.correct_option();
-        match (self.page, self.chosen()) {
+        match (self.page, self.chosen_option()) {
             (Page::Animation(_), Some(chosen)) => self.quote_option("lesson.you-said", chosen),
             (Page::Answer, Some(chosen)) if correct == Some(chosen) => {
                 self.quote_option("lesson.right", chosen)
@@ -295,7 +299,7 @@ impl Runner {
 
     /// The author's explanation of why the option with this index is wrong. Empty for the correct one.
     pub(super) fn why_wrong(&self, option: usize) -> Vec<Block> {
-        self.fill(&self.task().options[option].why, &self.played().end().facts)
+        self.fill(&self.task().options[option].why_wrong, &self.played().end_state().facts)
     }
 
     /// Why the chosen option is wrong, followed in the same paragraph by the correct answer.
@@ -335,7 +339,7 @@ impl Runner {
 
     /// A text about the whole lesson as a plain string, with the values at the start of the first task.
     fn heading_text(&self, text: &Translated<Prose>) -> String {
-        unstyled(&self.fill(text, &self.playthrough.played_tasks[0].begin.facts))
+        unstyled(&self.fill(text, &self.playthrough.played_tasks[0].start_state.facts))
     }
 
     /// A text in the learner's language, with its placeholders filled from these facts.
@@ -351,7 +355,9 @@ impl Runner {
     /// Looks up key names, and message labels at the learner's chosen level of detail.
     fn placeholder_lookup(&self) -> impl Fn(&str) -> Option<String> {
         let catalog = self.language.catalog();
-        move |name: &str| if catalog.has(name) { Some(catalog.get(name).into()) } else { (self.keys)(name) }
+        move |name: &str| {
+            if catalog.has(name) { Some(catalog.get(name).into()) } else { (self.key_of_action)(name) }
+        }
     }
 }
 

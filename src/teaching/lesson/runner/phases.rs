@@ -29,8 +29,8 @@ impl Runner {
         let start = self.move_count();
         for delivery in deliveries {
             let command = ScriptCommand::from(delivery);
-            self.lesson.allows(self.task_index, &command)?;
-            self.change(|run| run.run(command, &mut |_| {}))?;
+            self.lesson.check_allowed(self.task_index, &command)?;
+            self.change_learner_run(|run| run.run(command, &mut |_| {}))?;
             if self.is_solved() {
                 break;
             }
@@ -43,24 +43,24 @@ impl Runner {
 
     /// Undoes the last key or, in a lost exercise, the key that lost it and all later ones. That key may be a rewind.
     /// Returns false if there is none.
-    pub(crate) fn undo_key(&mut self) -> bool {
+    pub(crate) fn undo_last_key_press(&mut self) -> bool {
         if self.move_count() == 0 {
             return self.undo_rewind();
         }
 
-        let moves = self.with_whole_phase(self.lost_moves().unwrap_or(1));
-        self.change(|run| run.run(ScriptCommand::Back(moves), &mut |_| {})).is_ok()
+        let moves = self.with_whole_phase(self.moves_to_undo_loss().unwrap_or(1));
+        self.change_learner_run(|run| run.run(ScriptCommand::Back(moves), &mut |_| {})).is_ok()
     }
 
     /// The number of moves that the learner's last key has made.
-    pub(crate) fn moves_of_last_key(&self) -> u64 {
+    pub(crate) fn moves_of_last_key_press(&self) -> u64 {
         self.with_whole_phase(1)
     }
 
     /// The state before the learner's last key, or `None` if they have not moved.
     pub(super) fn moment_before_last_key(&self) -> Option<MomentId> {
         let history = self.learner_run()?.run.history();
-        let later_moves = self.moves_of_last_key().checked_sub(1)?;
+        let later_moves = self.moves_of_last_key_press().checked_sub(1)?;
         let first_move = history.path(history.cursor()).into_iter().nth_back(later_moves as usize)?;
         Some(history.moment(first_move)?.parent)
     }
@@ -83,6 +83,6 @@ impl Runner {
     }
 
     pub(super) fn move_count(&self) -> u64 {
-        self.learner_run().map_or(0, |turn| turn.attempt.events())
+        self.learner_run().map_or(0, |turn| turn.attempt.event_count())
     }
 }

@@ -11,7 +11,7 @@ use crate::sim::history::commands::ScheduledEventStyle;
 use crate::sim::history::{HistoryReader, MomentId};
 use crate::sim::script::ScriptCommand;
 use crate::teaching::lesson::markup::{Block, paragraph};
-use crate::teaching::lesson::playthrough::{Checkpoint, PlayedTask};
+use crate::teaching::lesson::playthrough::{PlayedState, PlayedTask};
 use std::sync::Arc;
 
 /// Of a longer run, only this many of the last events are animated.
@@ -26,10 +26,11 @@ impl Runner {
         let Some(mission) = self.lesson.replayed_mission(self.task_index) else { return };
         let Some(moves) = self.moves_until_bug(mission) else { return };
 
-        let start = self.playthrough.played_tasks[mission].begin.moment;
+        let start = self.playthrough.played_tasks[mission].start_state.moment;
         let Ok(played) = replay_without_bugs(&mut self.playthrough.run, start, &moves) else { return };
 
-        let last_step = StepDescriber::new(self.playthrough.run.history()).read(played.end().moment);
+        let last_step =
+            StepDescriber::new(self.playthrough.run.history()).describe(played.end_state().moment);
         self.progress_mut().replay_end = last_step;
         self.playthrough.played_tasks[self.task_index] = played;
     }
@@ -38,7 +39,7 @@ impl Runner {
     /// or if the moves are not all the learner's own.
     fn moves_until_bug(&self, mission: usize) -> Option<Vec<Move>> {
         let turn = self.progress[mission].turn.as_ref()?;
-        let progress = turn.attempt.mission.as_ref().filter(|progress| !progress.has_played_ending)?;
+        let progress = turn.attempt.mission.as_ref().filter(|progress| !progress.has_autoplayed_ending)?;
         let history = turn.run.history();
         let (_, path) = history.path_between(progress.start, progress.solved_at()?);
 
@@ -61,12 +62,12 @@ impl Runner {
 
         // The step may do more than apply the rule, such as depose a leader.
         let mission = self.lesson.replayed_mission(self.task_index)?;
-        let with_bugs = &self.playthrough.played_tasks[mission].begin.facts;
+        let with_bugs = &self.playthrough.played_tasks[mission].start_state.facts;
         let was_broken = |rule: &Rule| rule.injected_bug(with_bugs).is_some();
         let by_rule = last_step.actions.iter().find(|action| action.rule.is_some_and(was_broken));
 
         let mut sentences = vec![String::from(catalog.get("mission.replay"))];
-        sentences.extend(by_rule.unwrap_or(last_step.main()).sentences(catalog));
+        sentences.extend(by_rule.unwrap_or(last_step.main_statement()).sentences(catalog));
         Some(paragraph(catalog.join_sentences(sentences.into_iter())))
     }
 
@@ -89,14 +90,14 @@ fn replay_without_bugs(
     }
 
     let (skipped, animated) = moves.split_at(moves.len().saturating_sub(MAX_ANIMATED_EVENTS));
-    let begin = repeat(run, skipped)?;
+    let start_state = repeat(run, skipped)?;
     let end = repeat(run, animated)?;
-    Ok(PlayedTask { begin, after_beats: vec![end] })
+    Ok(PlayedTask { start_state, after_beats: vec![end] })
 }
 
-fn repeat(run: &mut Session, moves: &[Move]) -> Result<Checkpoint, CommandError> {
+fn repeat(run: &mut Session, moves: &[Move]) -> Result<PlayedState, CommandError> {
     for command in moves.concat() {
         run.run(command, &mut |_| {})?;
     }
-    Ok(Checkpoint { moment: run.history().cursor(), facts: Arc::new(run.facts()) })
+    Ok(PlayedState { moment: run.history().cursor(), facts: Arc::new(run.facts()) })
 }

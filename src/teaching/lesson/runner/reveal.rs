@@ -43,7 +43,7 @@ impl Runner {
 fn chars_before_false_claim(spans: &[&Span], prose: &Prose, beat: &Beat, facts: &Arc<Facts>) -> usize {
     let mut count = 0;
     // A claim may have several spans. Grouping them evaluates it only once.
-    for group in spans.chunk_by(|span, next| span.style.claim == next.style.claim) {
+    for group in spans.chunk_by(|span, next| span.style.claim_number == next.style.claim_number) {
         if claim_of(group[0], prose, beat).is_some_and(|claim| !claim.is_true(facts)) {
             break;
         }
@@ -55,7 +55,7 @@ fn chars_before_false_claim(spans: &[&Span], prose: &Prose, beat: &Beat, facts: 
 /// The expression of the claim that a span of a beat's text belongs to.
 fn claim_of<'a>(span: &Span, prose: &Prose, beat: &'a Beat) -> Option<&'a SpannedExpr> {
     // Claims are numbered from 1, and 0 means that the span is outside of them.
-    let index = usize::from(span.style.claim).checked_sub(1)?;
+    let index = usize::from(span.style.claim_number).checked_sub(1)?;
     let reference = prose.text.references.get(index)?;
     let (_, expr) = beat.claims.iter().find(|(id, _)| *id.get_ref() == reference.id)?;
     Some(expr)

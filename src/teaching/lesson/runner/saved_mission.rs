@@ -31,17 +31,22 @@ impl Runner {
             .iter()
             .map(ToString::to_string)
             .collect();
-        let played_after = path.iter().position(|moment| progress.played_moves.contains(moment));
-        let is_played = played_after.is_some() || progress.has_played_ending;
+        let steps_before_first_autoplay =
+            path.iter().position(|moment| progress.autoplayed_moves.contains(moment));
+        let is_played = steps_before_first_autoplay.is_some() || progress.has_autoplayed_ending;
         let saved = SavedMission {
-            play: self.progress().mission_play,
-            reached: progress.reached,
-            early: progress.has_early_ending,
+            earlier_attempts: self.progress().mission_play,
+            goals_reached: progress.goals_reached,
+            has_second_ending_early: progress.has_second_ending_early,
             moves,
-            played_after,
-            played_ending: progress.has_played_ending,
-            own_endings: if progress.has_played_ending { progress.own_endings.clone() } else { Vec::new() },
-            own_goals: is_played.then(|| progress.own_goals()),
+            steps_before_first_autoplay,
+            has_autoplayed_ending: progress.has_autoplayed_ending,
+            unaided_endings: if progress.has_autoplayed_ending {
+                progress.unaided_endings.clone()
+            } else {
+                Vec::new()
+            },
+            goals_earning_credit: is_played.then(|| progress.goals_earning_credit()),
         };
         let task_id = self.lesson.tasks[self.task_index].id.get_ref();
         saved.write(&mut self.record, task_id);
@@ -50,8 +55,8 @@ impl Runner {
 
     /// Marks the mission as solved if the learner has made every move of the win.
     fn record_credit(&mut self) {
-        if self.is_solved() && !self.has_played_ending() {
-            self.record.others.insert(solved_key(self.task().id.get_ref()), true.into());
+        if self.is_solved() && !self.has_autoplayed_ending() {
+            self.record.other_keys.insert(solved_key(self.task().id.get_ref()), true.into());
         }
     }
 
@@ -59,8 +64,8 @@ impl Runner {
     pub(super) fn complete_mission(&mut self) {
         if self.lesson.is_mission(self.task_index) && self.is_solved() {
             let task_id = self.lesson.tasks[self.task_index].id.get_ref();
-            let play = self.progress().mission_play.saturating_add(1);
-            SavedMission { play, ..SavedMission::default() }.write(&mut self.record, task_id);
+            let earlier_attempts = self.progress().mission_play.saturating_add(1);
+            SavedMission { earlier_attempts, ..SavedMission::default() }.write(&mut self.record, task_id);
             self.record_credit();
         }
     }
@@ -68,16 +73,16 @@ impl Runner {
     /// Replaces the mission and its record with a new play, which keeps only the endings that the learner reached alone.
     pub(super) fn start_mission_afresh(&mut self) {
         let (Some(mission), Some(progress)) = (self.mission(), self.mission_progress()) else { return };
-        let is_own = |ending: &usize| progress.own_endings.contains(ending);
+        let is_own = |ending: &usize| progress.unaided_endings.contains(ending);
         let last_goal = mission.goals.len() - 1;
-        let early = mission.has_any_order && is_own(&last_goal);
+        let has_second_ending_early = mission.allows_endings_in_any_order && is_own(&last_goal);
         let in_order =
-            progress.endings().into_iter().take_while(|ending| is_own(ending) && *ending < last_goal);
+            progress.reached_endings().into_iter().take_while(|ending| is_own(ending) && *ending < last_goal);
         let saved = SavedMission {
-            play: self.progress().mission_play.saturating_add(1),
-            reached: in_order.last().map_or(0, |goal| goal + 1),
-            early,
-            own_endings: progress.own_endings.clone(),
+            earlier_attempts: self.progress().mission_play.saturating_add(1),
+            goals_reached: in_order.last().map_or(0, |goal| goal + 1),
+            has_second_ending_early,
+            unaided_endings: progress.unaided_endings.clone(),
             ..SavedMission::default()
         };
 
@@ -85,7 +90,7 @@ impl Runner {
         let mut turn = turn.unwrap_or_else(|| self.new_turn(self.task_index));
         turn.restore_played_moves(&saved);
         self.progress_mut().turn = Some(turn);
-        self.progress_mut().mission_play = saved.play;
+        self.progress_mut().mission_play = saved.earlier_attempts;
         saved.write(&mut self.record, self.lesson.tasks[self.task_index].id.get_ref());
     }
 
@@ -94,19 +99,20 @@ impl Runner {
         self.record.hints = record.hints.clone();
         for (index, task) in self.lesson.tasks.iter().enumerate() {
             let Some(saved) = SavedMission::read(record, task.id.get_ref()) else { continue };
-            self.progress[index].mission_play = saved.play;
-            if (saved.reached == 0 && !saved.early) || !self.lesson.is_mission(index) {
+            self.progress[index].mission_play = saved.earlier_attempts;
+            if (saved.goals_reached == 0 && !saved.has_second_ending_early) || !self.lesson.is_mission(index)
+            {
                 continue;
             }
 
             // Only the learner's own moves can solve a mission.
-            let unsolved = saved.reached.min(task.expect.len() - 1);
+            let unsolved = saved.goals_reached.min(task.win_conditions.len() - 1);
             let turn = self.saved_turn(index, &saved).or_else(|| self.turn_of_solution(index, unsolved));
             let mut turn = turn.unwrap_or_else(|| self.new_turn(index));
             turn.restore_played_moves(&saved);
-            if turn.goals_reached() < saved.reached {
+            if turn.goals_reached() < saved.goals_reached {
                 // Otherwise the outdated record would count as further along than the next one.
-                self.progress[index].mission_play = saved.play.saturating_add(1);
+                self.progress[index].mission_play = saved.earlier_attempts.saturating_add(1);
             }
             self.progress[index].turn = Some(turn);
         }
@@ -116,22 +122,28 @@ impl Runner {
     fn saved_turn(&self, index: usize, saved: &SavedMission) -> Option<LearnerRun> {
         let task = &self.lesson.tasks[index];
         // A goal may have been cut since. A chained mission can tell from the moves which of the others they reach.
-        let is_chained = self.lesson.mission(index)?.is_chained;
-        let reached = if is_chained { saved.reached.min(task.expect.len()) } else { saved.reached };
-        let last_goal = task.expect.get(reached.saturating_sub(1))?;
+        let is_chained = self.lesson.mission(index)?.undo_reopens_goals;
+        let reached =
+            if is_chained { saved.goals_reached.min(task.win_conditions.len()) } else { saved.goals_reached };
+        let last_goal = task.win_conditions.get(reached.saturating_sub(1))?;
         let mut turn = self.new_turn(index);
 
         // Version 0.7 saved the goals of a long run without its moves. A fresh start needs none for its endings.
-        if saved.moves.is_empty() && saved.own_endings.is_empty() && !last_goal.is_true(&turn.facts()) {
+        if saved.moves.is_empty() && saved.unaided_endings.is_empty() && !last_goal.is_true(&turn.facts()) {
             return None;
         }
         for line in &saved.moves {
             let command = turn.run.parse(line).ok()??;
-            self.lesson.allows(index, &command).ok()?;
+            self.lesson.check_allowed(index, &command).ok()?;
             turn.run.run(command, &mut |_| {}).ok()?;
         }
 
-        turn.attempt.mission.as_mut()?.resume(&turn.run, reached, saved.early, &task.expect);
+        turn.attempt.mission.as_mut()?.resume(
+            &turn.run,
+            reached,
+            saved.has_second_ending_early,
+            &task.win_conditions,
+        );
         turn.attempt.check_new_states(&turn.run, task);
         (turn.goals_reached() >= reached).then_some(turn)
     }
@@ -156,7 +168,7 @@ impl Runner {
                 .flat_map(|moment| history.commands_for(&[moment], ScheduledEventStyle::StepCount));
             for step in back.into_iter().chain(moves) {
                 if turn.goals_reached() >= goals {
-                    return turn.attempt.reached.is_none().then_some(turn);
+                    return turn.attempt.solved_after_events.is_none().then_some(turn);
                 }
                 turn.run.run(step, &mut |_| {}).ok()?;
                 turn.attempt.check_new_states(&turn.run, task);
@@ -173,12 +185,14 @@ impl LearnerRun {
         let history = self.run.history();
         let (_, path) = history.path_between(progress.start, history.cursor());
 
-        progress.played_moves.extend(saved.played_after.and_then(|steps| path.get(steps).or(path.last())));
-        progress.has_played_ending = saved.played_ending && progress.kept_goals() > 0;
-        progress.goals_by_hand = saved.own_goals.unwrap_or(progress.reached_count());
-        progress.own_endings = progress.endings();
-        if progress.has_played_ending {
-            progress.own_endings.retain(|ending| saved.own_endings.contains(ending));
+        progress
+            .autoplayed_moves
+            .extend(saved.steps_before_first_autoplay.and_then(|steps| path.get(steps).or(path.last())));
+        progress.has_autoplayed_ending = saved.has_autoplayed_ending && progress.goals_kept_after_undo() > 0;
+        progress.goals_before_first_autoplay = saved.goals_earning_credit.unwrap_or(progress.reached_count());
+        progress.unaided_endings = progress.reached_endings();
+        if progress.has_autoplayed_ending {
+            progress.unaided_endings.retain(|ending| saved.unaided_endings.contains(ending));
         }
     }
 

@@ -13,9 +13,9 @@ const TWIN_RUN: usize = 1;
 
 impl Runner {
     /// One line for each node that has changed since the state `before`. With a twin, each run gets a heading.
-    pub(crate) fn changes(&self, before: &Arc<Facts>) -> Vec<String> {
+    pub(crate) fn changed_node_lines(&self, before: &Arc<Facts>) -> Vec<String> {
         let after = self.facts();
-        let show = self.lesson.show(self.task_index);
+        let show = self.lesson.visibility(self.task_index);
 
         let mut lines = self.changes_in_run(MAIN_RUN, before, &after, &show.for_twin(&after, &after));
         if let (Some(twin_before), Some(twin_after)) = (&before.twin, &after.twin) {
@@ -28,7 +28,8 @@ impl Runner {
     /// The changes between two states of one run, below its name if it has one. Empty if nothing has changed.
     fn changes_in_run(&self, run: usize, before: &Facts, after: &Facts, show: &Visibility) -> Vec<String> {
         let catalog = self.language.catalog();
-        let mut lines = change::lines(&Diagram::of(before, show), &Diagram::of(after, show), catalog);
+        let mut lines =
+            change::changed_node_lines(&Diagram::of(before, show), &Diagram::of(after, show), catalog);
         if !lines.is_empty()
             && let Some(name) = self.run_name(run)
         {
@@ -38,15 +39,15 @@ impl Runner {
     }
 
     /// The violations, injected bugs and groups that the picture names. With a twin, each follows the name of its run.
-    pub(crate) fn notes(&self) -> Vec<String> {
-        if !self.has_cluster() {
+    pub(crate) fn note_lines(&self) -> Vec<String> {
+        if !self.draws_nodes() {
             return Vec::new();
         }
 
         let mut lines = Vec::new();
-        for (run, view) in self.views().iter().enumerate() {
+        for (run, view) in self.run_views().iter().enumerate() {
             let prefix = self.run_name(run).map_or_default(|name| format!("{name}: "));
-            let notes = view.overview.notes.describe(self.language.catalog());
+            let notes = view.board_state.notes.describe(self.language.catalog());
             lines.extend(notes.iter().map(|note| format!("{prefix}{note}")));
         }
         lines
@@ -54,13 +55,13 @@ impl Runner {
 
     /// The name that the lesson gives to one of two compared runs.
     fn run_name(&self, run: usize) -> Option<&str> {
-        let twin = self.lesson.twin_at(self.task_index)?;
-        let names = twin.sides.get(self.language.catalog().language)?;
+        let twin = self.lesson.twin_of_task(self.task_index)?;
+        let names = twin.run_names.get(self.language.catalog().language)?;
         Some(names.get(run)?.source.get_ref())
     }
 
     /// The results of a measurement, one line per option.
-    pub(crate) fn measured(&self) -> Vec<String> {
+    pub(crate) fn measurement_lines(&self) -> Vec<String> {
         let facts = self.facts();
         let Some(shown_measurement) = &facts.shown_measurement else { return Vec::new() };
         let distributions = &shown_measurement.distributions;
@@ -70,14 +71,14 @@ impl Runner {
     /// The median and the 99th percentile of a number. Any other result is worded as in the chart.
     fn distribution_line(&self, distribution: &Distribution) -> String {
         let catalog = self.language.catalog();
-        let text = match distribution.quantiles.map(|ranks| ranks.map(chart::number)) {
+        let text = match distribution.quantiles.map(|ranks| ranks.map(chart::format_number)) {
             Some([_min, median, p99, _max]) if !distribution.is_flag => {
                 UiText::plain("measure.plain").with("median", median).with("p99", p99)
             }
             _ => chart::bar_label(distribution),
         };
 
-        let name = chart::name(distribution, catalog);
+        let name = chart::variant_name(distribution, catalog);
         let result = catalog.format(&text);
         if name.is_empty() { result } else { format!("{name}: {result}") }
     }

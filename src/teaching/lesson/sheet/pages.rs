@@ -38,8 +38,8 @@ pub(crate) fn total_rows(items: &[SheetItem], columns: usize) -> usize {
 }
 
 /// The rows of the largest table or open question, which are of no use in pieces.
-pub(crate) fn unbroken_rows(items: &[SheetItem], columns: usize) -> usize {
-    let is_unbroken = |item: &SheetItem| matches!(item.click, Click::Option(_)) || is_table(item);
+pub(crate) fn largest_unbreakable_block(items: &[SheetItem], columns: usize) -> usize {
+    let is_unbroken = |item: &SheetItem| matches!(item.click, Click::ChooseOption(_)) || is_table(item);
     let groups = groups(items).into_iter().filter(|group| group.iter().any(is_unbroken));
     groups.map(|group| rows_of(&group, columns).len()).max().unwrap_or(0)
 }
@@ -69,15 +69,17 @@ fn groups(items: &[SheetItem]) -> Vec<Vec<SheetItem>> {
         // An item with a key or a mark is not divided.
         let paragraphs = item.blocks.chunk_by(|_, next| !item.key.is_empty() || next.is_table_row());
         parts.extend(
-            paragraphs.map(|blocks| SheetItem::new(item.role, blocks.to_vec()).keyed(&item.key, item.click)),
+            paragraphs
+                .map(|blocks| SheetItem::new(item.role, blocks.to_vec()).with_key(&item.key, item.click)),
         );
     }
     parts.chunk_by(|item, next| belong_together(item.role, next.role)).map(<[SheetItem]>::to_vec).collect()
 }
 
 fn belong_together(tone: TextRole, next: TextRole) -> bool {
-    let is_aim =
-        |tone| matches!(tone, TextRole::Condition(_) | TextRole::BrokenCondition | TextRole::NewRule);
+    let is_aim = |tone| {
+        matches!(tone, TextRole::Condition { .. } | TextRole::ConditionNoLongerMet | TextRole::NewRule)
+    };
     let leads_to_option = next.is_option() && (tone.is_option() || tone == TextRole::Important);
     leads_to_option || (is_aim(next) && (is_aim(tone) || tone == TextRole::Important))
 }

@@ -7,7 +7,7 @@
 
 use super::Exercise;
 use super::goal::SOLVED;
-use super::moves::{Moves, is_searched, key_verb, request_value};
+use super::moves::{MoveKinds, is_searched, request_value, verb_of_event};
 use crate::model::Event;
 use crate::search::{Bounds, SearchEnd, SearchGoal};
 use crate::sim::Simulation;
@@ -50,9 +50,9 @@ pub(super) enum Finding {
 }
 
 /// Looks for ways in one exercise.
-pub(super) struct Finder<'a> {
+pub(super) struct SolutionFinder<'a> {
     exercise: &'a Arc<Exercise>,
-    moves: Moves,
+    moves: MoveKinds,
     /// A run that solves the exercise.
     known_solution: &'a [Event],
 }
@@ -134,9 +134,9 @@ impl<'a> Trial<'a> {
     }
 }
 
-impl<'a> Finder<'a> {
-    pub fn new(exercise: &'a Arc<Exercise>, known_solution: &'a [Event]) -> Finder<'a> {
-        Finder { exercise, moves: Moves::of(exercise), known_solution }
+impl<'a> SolutionFinder<'a> {
+    pub fn new(exercise: &'a Arc<Exercise>, known_solution: &'a [Event]) -> SolutionFinder<'a> {
+        SolutionFinder { exercise, moves: MoveKinds::of(exercise), known_solution }
     }
 
     /// Looks for a way from the state after the learner's moves.
@@ -185,7 +185,7 @@ impl<'a> Finder<'a> {
         self.try_script(from, &self.to_script(from, &[&[heal], way].concat())).await
     }
 
-    /// Like [`Finder::find`], but a way with other moves does not count.
+    /// Like [`SolutionFinder::find`], but a way with other moves does not count.
     pub async fn find_with_offered_moves(&self, path: &[Moment]) -> Finding {
         let attempt = self.replay(path);
         if attempt.outcome == Outcome::Spoiled {
@@ -193,7 +193,7 @@ impl<'a> Finder<'a> {
         }
 
         let from = &*attempt.sim;
-        if let Some(way) = self.try_suffixes(from).await.filter(|way| self.offers(way)) {
+        if let Some(way) = self.try_suffixes(from).await.filter(|way| self.uses_only_offered_moves(way)) {
             return Finding::Way(way);
         }
         match self.search(from).await {
@@ -203,10 +203,10 @@ impl<'a> Finder<'a> {
     }
 
     /// Whether a way has only the task's moves, and those that repair a crash or a cut.
-    pub fn offers(&self, way: &[Event]) -> bool {
+    pub fn uses_only_offered_moves(&self, way: &[Event]) -> bool {
         way.iter().all(|event| match event {
             Event::Restart(_) | Event::Heal(_) | Event::Drop(_) => true,
-            _ => key_verb(event).is_none_or(|verb| self.moves.has(verb)),
+            _ => verb_of_event(event).is_none_or(|verb| self.moves.has_verb(verb)),
         })
     }
 
@@ -222,17 +222,17 @@ impl<'a> Finder<'a> {
             events
                 .push(Event::Request(node, request_value(&self.exercise.lesson, self.exercise.task(), node)));
         }
-        events.retain(|event| key_verb(event).is_some_and(|verb| self.moves.has(verb)));
+        events.retain(|event| verb_of_event(event).is_some_and(|verb| self.moves.has_verb(verb)));
 
         // The author's bug may no longer work where another one does.
-        if self.moves.has("break") && sim.facts().injected_bugs.is_empty() {
+        if self.moves.has_verb("break") && sim.facts().injected_bugs.is_empty() {
             events.extend(sim.profile().bugs().map(Event::InjectBug));
         }
         events
     }
 
     /// Whether the author's solution, or its end, still wins after the learner's moves.
-    pub async fn can_follow_author(&self, path: &[Moment]) -> bool {
+    pub async fn author_solution_still_wins(&self, path: &[Moment]) -> bool {
         let solution = self.to_script(&*self.exercise.start, &self.exercise.solution);
         let scripts = vec![with_settling(&solution), solution];
         self.try_suffixes_of(scripts, &*self.replay(path).sim).await.is_some()
@@ -256,7 +256,7 @@ impl<'a> Finder<'a> {
     /// not offer, a way that the search finds is preferred.
     async fn rejoin_or_search(&self, from: &dyn Simulation) -> Finding {
         match self.try_suffixes(from).await {
-            Some(way) if self.offers(&way) => Finding::Way(way),
+            Some(way) if self.uses_only_offered_moves(&way) => Finding::Way(way),
             with_other_moves => match self.search(from).await {
                 Finding::Way(way) => Finding::Way(way),
                 no_way => with_other_moves.map_or(no_way, Finding::Way),
@@ -293,7 +293,7 @@ impl<'a> Finder<'a> {
                 }
 
                 let Some(way) = self.try_script(from, &script[first..]).await else { continue };
-                if self.offers(&way) {
+                if self.uses_only_offered_moves(&way) {
                     return Some(way);
                 }
                 // The longer suffixes have that move too.
@@ -324,7 +324,7 @@ impl<'a> Finder<'a> {
 
     /// The only search that can prove that the task's moves have no way.
     async fn search_all_runs(&self, from: &dyn Simulation) -> Finding {
-        let nodes_stay_down = self.moves.are_all_searched() && !self.moves.has("restart");
+        let nodes_stay_down = self.moves.are_all_known_to_checker() && !self.moves.has_verb("restart");
         if nodes_stay_down && self.exercise.needs_restart(&from.facts()) {
             return Finding::Impossible;
         }
@@ -363,7 +363,7 @@ impl<'a> Finder<'a> {
             || reads.step_and_message_counts
             || reads.last_rules
             || self.exercise.reads_clients();
-        self.moves.has("drop") && sees_drops
+        self.moves.has_verb("drop") && sees_drops
     }
 
     async fn search_in_stages(&self, from: &dyn Simulation) -> Option<Vec<Event>> {
@@ -373,7 +373,7 @@ impl<'a> Finder<'a> {
                 return Some(way);
             }
             // The stages differ only in their timeouts.
-            if !self.moves.has("fire") {
+            if !self.moves.has_verb("fire") {
                 break;
             }
         }
@@ -474,7 +474,7 @@ impl<'a> Finder<'a> {
         let mut sim = from.fork();
         let mut script = Vec::new();
         for event in events {
-            if matches!(event, Event::Drop(_)) && !self.moves.has("drop") {
+            if matches!(event, Event::Drop(_)) && !self.moves.has_verb("drop") {
                 continue;
             }
             script.push(match event.message_action() {

@@ -30,12 +30,12 @@ const PLAIN_FACTS: [&str; 11] = [
 impl Exercise {
     /// The conditions that must all hold.
     fn conditions(&self) -> impl Iterator<Item = &CompiledExpr> {
-        self.task().expect.iter().map(|condition| &condition.compiled)
+        self.task().win_conditions.iter().map(|condition| &condition.compiled)
     }
 
     /// The `avoid` condition, if a search stops at it. It cannot if that depends on how a state was reached.
     fn searched_avoid(&self) -> Option<&CompiledExpr> {
-        let avoid = &self.lesson.avoid(self.task_index)?.compiled;
+        let avoid = &self.lesson.losing_condition(self.task_index)?.compiled;
         let reads_path = avoid.names().contains("last_rules");
         if reads_path { None } else { Some(avoid) }
     }
@@ -46,7 +46,7 @@ impl Exercise {
 
     /// Whether the state fails the attempt for good.
     pub(super) fn is_spoiled(&self, facts: &Facts) -> bool {
-        self.lesson.avoid(self.task_index).is_some_and(|avoid| holds(&avoid.compiled, facts))
+        self.lesson.losing_condition(self.task_index).is_some_and(|avoid| holds(&avoid.compiled, facts))
     }
 
     pub(super) fn is_met(&self, facts: &Facts) -> bool {

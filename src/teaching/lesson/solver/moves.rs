@@ -19,38 +19,38 @@ const AMOUNT_STEP: usize = 10;
 
 /// The script verbs of an exercise.
 #[derive(Debug)]
-pub(super) struct Moves {
+pub(super) struct MoveKinds {
     verbs: Vec<String>,
 }
 
-impl Moves {
-    pub fn of(exercise: &Exercise) -> Moves {
+impl MoveKinds {
+    pub fn of(exercise: &Exercise) -> MoveKinds {
         let task = exercise.task();
-        let listed = exercise.lesson.listed_verbs(exercise.task_index).iter().map(|verb| verb.to_string());
+        let listed = exercise.lesson.allowed_verbs(exercise.task_index).iter().map(|verb| verb.to_string());
         let verbs = solution_verbs(task).chain(listed).filter(|verb| verb != "expect");
-        Moves { verbs: verbs.collect() }
+        MoveKinds { verbs: verbs.collect() }
     }
 
     /// All moves that the task allows and the model checker knows, whether or not its solution needs them.
-    pub fn allowed_in(exercise: &Exercise) -> Moves {
+    pub fn allowed_in(exercise: &Exercise) -> MoveKinds {
         let verbs =
             SEARCHED_VERBS.into_iter().filter(|verb| exercise.lesson.allows_verb(exercise.task_index, verb));
-        Moves { verbs: verbs.map(String::from).collect() }
+        MoveKinds { verbs: verbs.map(String::from).collect() }
     }
 
-    pub fn has(&self, verb: &str) -> bool {
+    pub fn has_verb(&self, verb: &str) -> bool {
         self.verbs.iter().any(|known| known == verb)
     }
 
     /// Whether the model checker knows every kind of move.
-    pub fn are_all_searched(&self) -> bool {
+    pub fn are_all_known_to_checker(&self) -> bool {
         self.verbs.iter().all(|verb| SEARCHED_VERBS.contains(&verb.as_str()))
     }
 
     /// Bounds that cover every run of these moves except for dropped messages, if the runs are finitely many. Timeouts
     /// and requests can be repeated forever, each time with a new result.
     pub fn exhaustive_bounds(&self) -> Option<Bounds> {
-        if !self.are_all_searched() || self.has("fire") || self.has("request") {
+        if !self.are_all_known_to_checker() || self.has_verb("fire") || self.has_verb("request") {
             return None;
         }
         let timeouts = 0;
@@ -63,11 +63,11 @@ impl Moves {
         Bounds {
             // A request may go to any node.
             request_targets: NodeSet::full(MAX_NODES),
-            restarts: self.has("restart"),
+            restarts: self.has_verb("restart"),
             requests: self.limit_for("request", 1),
             timeouts: self.limit_for("fire", timeouts),
             heartbeats: self.limit_for("fire", 1),
-            crashes: if self.has("crash") { None } else { Some(0) },
+            crashes: if self.has_verb("crash") { None } else { Some(0) },
             duplicates: Some(0),
             late_messages: Some(0),
             ..Bounds::default()
@@ -76,7 +76,7 @@ impl Moves {
 
     /// The bound that allows `max` events with this verb if the exercise has the verb, and otherwise none.
     fn limit_for(&self, verb: &str, max: u64) -> Option<u64> {
-        Some(if self.has(verb) { max } else { 0 })
+        Some(if self.has_verb(verb) { max } else { 0 })
     }
 }
 
@@ -89,7 +89,7 @@ pub(super) fn is_searched(event: &Event) -> bool {
 }
 
 /// The verb of the key that causes an event in a lesson, other than a delivery. One key both cuts and heals.
-pub(crate) fn key_verb(event: &Event) -> Option<&'static str> {
+pub(crate) fn verb_of_event(event: &Event) -> Option<&'static str> {
     match event {
         Event::Drop(_) => Some("drop"),
         Event::Timeout(..) => Some("fire"),

@@ -4,8 +4,8 @@ use super::PracticeCase;
 use crate::i18n::Language;
 use crate::model::Datum;
 use crate::protocol::{paxos, raft, two_phase_commit};
-use crate::teaching::practice::questions::{Condition, SETTINGS};
-use crate::teaching::practice::random_runs::play;
+use crate::teaching::practice::questions::{CLUSTER_KINDS, Condition};
+use crate::teaching::practice::random_runs::visit_candidate_cases;
 use crate::teaching::practice::view::{NodeView, record_field};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,9 +14,9 @@ const CLAIMS: &[(&[&str], Condition)] = &[
     (&["stale", "delayed", "outdated", "a late "], is_from_earlier_epoch),
     (&["term is lower", "reply is from an earlier term", "vote from an earlier term"], is_from_earlier_epoch),
     (&["leader of an earlier term", "promised a higher ballot", "after promising"], is_from_earlier_epoch),
-    (&["sees a higher term", "is a higher term", "the higher term"], |view| epoch(view) > view.me.epoch),
-    (&["its own or a later term"], |view| epoch(view) >= view.me.epoch),
-    (&["leader of its own term"], |view| epoch(view) == view.me.epoch),
+    (&["sees a higher term", "is a higher term", "the higher term"], |view| epoch(view) > view.node.epoch),
+    (&["its own or a later term"], |view| epoch(view) >= view.node.epoch),
+    (&["leader of its own term"], |view| epoch(view) == view.node.epoch),
     (&["a candidate has", "a candidate does", "a candidate steps"], |view| view.has_role("candidate")),
     (&["a leader that", "a leader needs", "already the leader"], |view| view.has_role("leader")),
     (&["duplicate", "repeated", "your vote again", "already counted"], is_repeated),
@@ -42,13 +42,13 @@ const OF_SEVERAL_ANSWERS: [&str; 5] =
 
 /// The term or ballot of the message.
 fn epoch(view: &NodeView<'_>) -> u64 {
-    view.message.map_or(view.me.epoch, |message| message.epoch())
+    view.message.map_or(view.node.epoch, |message| message.epoch())
 }
 
 fn is_from_earlier_epoch(view: &NodeView<'_>) -> bool {
     match view.message_ballot("ballot") {
         Some(ballot) => Some(ballot) < view.own_ballot(&paxos::fields::PROMISED),
-        None => epoch(view) < view.me.epoch,
+        None => epoch(view) < view.node.epoch,
     }
 }
 
@@ -56,11 +56,13 @@ fn is_from_earlier_epoch(view: &NodeView<'_>) -> bool {
 fn is_repeated(view: &NodeView<'_>) -> bool {
     let Some(sender) = view.sender() else { return false };
     match view.message_kind() {
-        "vote" => epoch(view) == view.me.epoch && view.own_field(&raft::fields::VOTE) == Datum::Node(sender),
+        "vote" => {
+            epoch(view) == view.node.epoch && view.own_field(&raft::fields::VOTE) == Datum::Node(sender)
+        }
         "vote-reply" => view.own_nodes(&raft::fields::VOTES).contains(sender),
         "commit" => transaction_record(view).is_some_and(|state| state == "commit"),
         "prepare" => transaction_record(view).is_some(),
-        "accepted" => view.me.field("decided") == Some(Datum::Nothing) && has_counted_acceptor(view),
+        "accepted" => view.node.field("decided") == Some(Datum::Nothing) && has_counted_acceptor(view),
         _ => false,
     }
 }
@@ -69,7 +71,7 @@ fn has_counted_acceptor(view: &NodeView<'_>) -> bool {
     let ballot = view.message_ballot("ballot").unwrap();
     let mut flags =
         paxos::fields::ACCEPTANCES.nodes_in_epoch(view.sender().into_iter().collect(), ballot.to_key());
-    flags.any(|flag| view.me.read(flag) == Datum::Flag(true))
+    flags.any(|flag| view.node.read(flag) == Datum::Flag(true))
 }
 
 /// What the node has recorded about the message's transaction, such as `commit`.
@@ -83,7 +85,7 @@ fn transaction_record(view: &NodeView<'_>) -> Option<String> {
 fn false_claims(case: &PracticeCase) -> Vec<(&'static str, String)> {
     let catalog = Language::En.catalog();
     let answer = catalog.format(&case.answers().nth(case.correct_index()).unwrap());
-    let key = format!("{answer} {} {}", case.why(catalog), catalog.format(&case.takeaway()));
+    let key = format!("{answer} {} {}", case.explanation(catalog), catalog.format(&case.takeaway()));
     let about_case = GENERAL_PHRASES.iter().fold(key.to_lowercase(), |text, phrase| text.replace(phrase, ""));
 
     let mut found = Vec::new();
@@ -101,9 +103,9 @@ fn false_claims(case: &PracticeCase) -> Vec<(&'static str, String)> {
 fn check_keys(runs: u64) {
     let mut faults = BTreeMap::new();
     let mut answers_by_takeaway: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
-    for setting in SETTINGS {
+    for setting in CLUSTER_KINDS {
         for seed in 0..runs {
-            play(setting, seed, &mut |candidate| {
+            visit_candidate_cases(setting, seed, &mut |candidate| {
                 let (trap, right) = (candidate.trap, candidate.right_answer());
                 answers_by_takeaway.entry(trap.name).or_default().insert(right.name);
 

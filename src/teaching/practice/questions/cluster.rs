@@ -6,7 +6,7 @@
 
 use super::PracticeRule;
 use crate::model::{Diagnostic, UiText};
-use crate::teaching::practice::givens::Givens;
+use crate::teaching::practice::given_state::GivenState;
 use crate::teaching::practice::rng::{Rng, shuffle};
 use crate::util::tasks::yield_now;
 
@@ -25,25 +25,25 @@ const MAX_WRONG: usize = 3;
 #[derive(Clone, Debug)]
 pub struct ClusterQuestion {
     pub(crate) rule: PracticeRule,
-    pub(crate) trap: &'static str,
+    pub(crate) trap_name: &'static str,
     pub(crate) intro: UiText,
-    pub(crate) givens: Givens,
+    pub(crate) given_state: GivenState,
     /// What the answer depends on besides the table.
-    pub(crate) facts: Vec<UiText>,
+    pub(crate) extra_facts: Vec<UiText>,
     /// The question itself.
     pub(crate) question_text: UiText,
     /// The answers in the order shown.
     pub(crate) answers: Vec<UiText>,
     /// The index of the right answer.
-    pub(crate) right: usize,
+    pub(crate) correct_index: usize,
     /// The sentences that explain the right answer.
-    pub(crate) why: Vec<UiText>,
+    pub(crate) explanation: Vec<UiText>,
 }
 
 /// A random state with its answers.
 struct Draft {
     trap: &'static str,
-    givens: Givens,
+    given_state: GivenState,
     right: UiText,
     /// Other answers, the most tempting first. They may include the right one and duplicates.
     other_answers: Vec<UiText>,
@@ -104,7 +104,11 @@ pub(super) fn traps(rule: &str) -> impl Iterator<Item = &'static str> {
 }
 
 /// A random question with this trap.
-pub(crate) async fn find(rng: &mut Rng, rule: &str, trap: &str) -> Result<ClusterQuestion, Diagnostic> {
+pub(crate) async fn random_question(
+    rng: &mut Rng,
+    rule: &str,
+    trap: &str,
+) -> Result<ClusterQuestion, Diagnostic> {
     let kind = KINDS.iter().find(|kind| kind.rule.name == rule);
     let kind = kind.ok_or_else(|| Diagnostic::from_key("practice.trouble.nothing"))?;
     for attempt in 1..=MAX_ATTEMPTS {
@@ -130,17 +134,17 @@ fn build_question(rule: PracticeRule, draft: Draft, rng: &mut Rng) -> ClusterQue
     }
     shuffle(rng, &mut answers);
 
-    let node_count = draft.givens.table.rows.len();
+    let node_count = draft.given_state.table.rows.len();
     ClusterQuestion {
         rule,
-        trap: draft.trap,
+        trap_name: draft.trap,
         intro: rule_text(rule, "intro", node_count),
-        givens: draft.givens,
-        facts: vec![rule_text(rule, "facts", node_count)],
+        given_state: draft.given_state,
+        extra_facts: vec![rule_text(rule, "facts", node_count)],
         question_text: rule_text(rule, "asks", node_count),
-        right: answers.iter().position(|answer| *answer == draft.right).unwrap_or_default(),
+        correct_index: answers.iter().position(|answer| *answer == draft.right).unwrap_or_default(),
         answers,
-        why: draft.why,
+        explanation: draft.why,
     }
 }
 

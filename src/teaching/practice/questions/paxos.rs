@@ -3,16 +3,17 @@
 //!
 //! [`PracticeQuestion`] explains how to read these tables about ballots.
 
-use super::AnswerEffect::{self, Nothing, WithBugs};
+use super::AnswerEffect::{self, IgnoresEvent, WithBugs};
 use super::{
-    ClusterKind, ExtraFact, NO_OPTION, Objective, PossibleAnswer, PracticeQuestion, Trap, UNSIMULATED, always,
+    ClusterKind, ExtraFact, MessagePurpose, NO_OPTION, PossibleAnswer, PracticeQuestion, Trap, UNSIMULATED,
+    always,
 };
 use crate::model::{Datum, Event, NodeId};
 use crate::protocol::paxos::{fields, rules};
 use crate::sim::Simulation;
 use crate::sim::cluster::InitialFields;
-use crate::teaching::practice::rng::{Rng, random_node};
-use table::{fill_givens, text_arguments};
+use crate::teaching::practice::rng::{Rng, random_expendable_node};
+use table::{fill_given_state, text_arguments};
 
 pub(super) mod conditions;
 mod table;
@@ -26,25 +27,25 @@ const VALUES: [&str; 3] = ["Momo", "Kiki", "Luna"];
 pub(super) static SETTING: ClusterKind = ClusterKind {
     protocol: "paxos",
     rules: &["promises", "accepts", "adopts", "counts"],
-    nodes: &[3, 5],
+    cluster_sizes: &[3, 5],
     options: &[NO_OPTION],
     initial_disks,
     random_request,
     questions: &[&PREPARE, &PROMISED, &PROPOSE, &ACCEPTED],
     text_arguments,
-    fill_givens,
-    hidden_rules: &[],
-    harm: "'agreement' in violated or 'validity' in violated",
-    immediate_harm: None,
+    fill_given_state,
+    rules_unknowable_to_learner: &[],
+    harm_condition: "'agreement' in violated or 'validity' in violated",
+    immediate_harm_condition: None,
 };
 
 /// How an acceptor answers a Prepare (phase 1b).
 static PREPARE: PracticeQuestion = PracticeQuestion {
     name: "prepare",
-    about: "prepare",
-    when: always,
+    event_kind: "prepare",
+    applies_when: always,
     extra_facts: &[ExtraFact::new("heard-ballots", always)],
-    objective: CHOSEN,
+    purpose: CHOSEN,
     answers: &[
         // "Promise. I have not accepted a value."
         PossibleAnswer::right_if("free", |view| is_above_promise(view) && !has_accepted(view))
@@ -74,10 +75,10 @@ static PREPARE: PracticeQuestion = PracticeQuestion {
 /// Whether an acceptor accepts a proposal (phase 2b).
 static PROPOSE: PracticeQuestion = PracticeQuestion {
     name: "propose",
-    about: "propose",
-    when: always,
+    event_kind: "propose",
+    applies_when: always,
     extra_facts: &[ExtraFact::new("heard-ballots", always)],
-    objective: CHOSEN,
+    purpose: CHOSEN,
     answers: &[
         // "I accept the value."
         PossibleAnswer::right_if("yes", |view| !is_below_promise(view))
@@ -107,10 +108,10 @@ static ADOPTS_WRONGLY: AnswerEffect = WithBugs(&[&rules::ADOPT_LOWEST, &rules::Q
 /// reported values.
 static PROMISED: PracticeQuestion = PracticeQuestion {
     name: "promised",
-    about: "promise",
-    when: |view| view.node_count == 3 && knows_all_reports(view),
+    event_kind: "promise",
+    applies_when: |view| view.node_count == 3 && knows_all_reports(view),
     extra_facts: &[ExtraFact::new("heard-promises", is_preparing), ExtraFact::new("heard-idle", always)],
-    objective: CHOSEN,
+    purpose: CHOSEN,
     answers: &[
         // "My own value. No promise reports an accepted value."
         PossibleAnswer::right_if("wish", has_free_choice)
@@ -130,7 +131,7 @@ static PROMISED: PracticeQuestion = PracticeQuestion {
         // "Nothing yet. I count this Promise, but I need more."
         PossibleAnswer::right_if("few", surely_lacks_promises)
             .by_rules(&[&rules::PROMISES_MISSING])
-            .if_wrong(Nothing),
+            .if_wrong(IgnoresEvent),
         // "Nothing. I am not collecting promises for this ballot."
         PossibleAnswer::right_if("late", |view| !is_current_ballot(view))
             .by_rules(&[
@@ -139,7 +140,7 @@ static PROMISED: PracticeQuestion = PracticeQuestion {
                 &rules::NO_PROPOSER,
                 &rules::PROMISE_DECIDED,
             ])
-            .if_wrong(Nothing),
+            .if_wrong(IgnoresEvent),
     ],
     traps: &[
         Trap::new("adopts", "nobody-has-accepted", has_free_choice),
@@ -153,14 +154,14 @@ static PROMISED: PracticeQuestion = PracticeQuestion {
 /// Whether a node, in its Paxos role as a learner, knows that a value is chosen.
 static ACCEPTED: PracticeQuestion = PracticeQuestion {
     name: "accepted",
-    about: "accepted",
-    when: |view| view.node_count == 5,
+    event_kind: "accepted",
+    applies_when: |view| view.node_count == 5,
     extra_facts: &[
         ExtraFact::new("heard-size", has_decided),
         ExtraFact::new("heard-first", |view| confirmed_acceptors(view).len() == 1 && !is_counted(view)),
         ExtraFact::new("heard-accepted", always),
     ],
-    objective: CHOSEN,
+    purpose: CHOSEN,
     answers: &[
         // "I decide the value now. I know that a majority accepted this ballot."
         PossibleAnswer::right_if("yes", learns_decision)
@@ -169,9 +170,11 @@ static ACCEPTED: PracticeQuestion = PracticeQuestion {
         // "I wait. I do not know that a majority accepted this ballot."
         PossibleAnswer::right_if("few", lacks_acceptances)
             .by_rules(&[&rules::ACCEPTED_MISSING, &rules::SAME_ACCEPTED])
-            .if_wrong(Nothing),
+            .if_wrong(IgnoresEvent),
         // "Nothing. I have already decided."
-        PossibleAnswer::right_if("known", has_decided).by_rules(&[&rules::ACCEPTED_KNOWN]).if_wrong(Nothing),
+        PossibleAnswer::right_if("known", has_decided)
+            .by_rules(&[&rules::ACCEPTED_KNOWN])
+            .if_wrong(IgnoresEvent),
     ],
     traps: &[
         Trap::new("counts", "enough-have-accepted", has_bare_majority),
@@ -181,18 +184,18 @@ static ACCEPTED: PracticeQuestion = PracticeQuestion {
 };
 
 /// A node knows the chosen value.
-const CHOSEN: Objective = Objective {
-    reached: |sim, _, _| {
+const CHOSEN: MessagePurpose = MessagePurpose {
+    is_achieved: |sim, _, _| {
         let mut decisions =
             sim.config().node_ids().filter_map(|node| sim.node(node).field(fields::DECIDED.name));
         decisions.any(|value| value != Datum::Nothing)
     },
-    text_key: "practice.slower.chosen",
+    delay_text_key: "practice.slower.chosen",
 };
 
 /// A request to a random node, unless that node is already proposing.
 fn random_request(rng: &mut Rng, sim: &dyn Simulation) -> Option<Event> {
-    let node = random_node(rng, sim)?;
+    let node = random_expendable_node(rng, sim)?;
     if sim.node(node).field(fields::PROPOSER.name) != Some(Datum::Nothing) {
         return None;
     }

@@ -8,7 +8,7 @@ use super::{ClusterKind, NO_OPTION};
 use crate::model::Event;
 use crate::protocol::raft::rules;
 use crate::sim::Simulation;
-use crate::teaching::practice::rng::{Rng, leader, random_amount};
+use crate::teaching::practice::rng::{Rng, random_amount, random_leader};
 use elections::{PERSIST, VOTE, VOTE_REPLY, YIELD};
 use replication::{APPEND, APPEND_REJECTED, APPEND_SUCCESS, FOLLOWER_COMMIT};
 
@@ -17,7 +17,7 @@ mod elections;
 mod replication;
 mod table;
 
-pub(super) use table::{fill_givens, text_arguments};
+pub(super) use table::{fill_given_state, text_arguments};
 
 /// Violations that clients notice now or later.
 pub(super) const HARM: &str = "'election_safety' in violated or 'leader_completeness' in violated \
@@ -26,7 +26,7 @@ pub(super) const HARM: &str = "'election_safety' in violated or 'leader_complete
 pub(super) static SETTING: ClusterKind = ClusterKind {
     protocol: "raft",
     rules: &["terms", "votes", "up-to-date", "entries", "commit"],
-    nodes: &[3, 5],
+    cluster_sizes: &[3, 5],
     // With one entry per message, a message may confirm less than the leader has committed.
     options: &[NO_OPTION, "batch=1"],
     initial_disks: super::disks::random_disks,
@@ -42,16 +42,16 @@ pub(super) static SETTING: ClusterKind = ClusterKind {
         &APPEND_REJECTED,
     ],
     text_arguments,
-    fill_givens,
+    fill_given_state,
     // The learner cannot tell from the node's state and the message that this rule applies.
-    hidden_rules: &[&rules::STALE_REFUSAL],
-    harm: HARM,
-    immediate_harm: None,
+    rules_unknowable_to_learner: &[&rules::STALE_REFUSAL],
+    harm_condition: HARM,
+    immediate_harm_condition: None,
 };
 
 /// A request to a leader, if there is one.
 pub(super) fn random_deposit(rng: &mut Rng, sim: &dyn Simulation) -> Option<Event> {
     let amount = random_amount(rng);
-    let leader = leader(rng, sim)?;
+    let leader = random_leader(rng, sim)?;
     Some(Event::Request(leader, format!("balance+={amount}").into()))
 }

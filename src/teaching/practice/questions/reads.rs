@@ -2,58 +2,58 @@
 //!
 //! [`PracticeQuestion`] explains how to read these tables about reads and members.
 
-use super::AnswerEffect::{Nothing, WithBugs};
+use super::AnswerEffect::{IgnoresEvent, WithBugs};
 use super::raft::{self, HARM};
 use super::{
-    ClusterKind, ExtraFact, NO_OPTION, Objective, PossibleAnswer, PracticeQuestion, Trap, UNSIMULATED,
+    ClusterKind, ExtraFact, MessagePurpose, NO_OPTION, PossibleAnswer, PracticeQuestion, Trap, UNSIMULATED,
     always, is_last_request_answered,
 };
 use crate::model::members::MemberList;
 use crate::model::{Command, Datum, Entry, Event, NodeFacts, NodeId, NodeSet, ReadMode};
 use crate::protocol::raft::{fields, rules};
 use crate::sim::Simulation;
-use crate::teaching::practice::rng::{Rng, leader};
+use crate::teaching::practice::rng::{Rng, random_leader};
 use crate::teaching::practice::view::NodeView;
 
 /// Three nodes whose clients read with ReadIndex.
 pub(super) static READS: ClusterKind = ClusterKind {
     protocol: "raft",
     rules: &["reads"],
-    nodes: &[3],
+    cluster_sizes: &[3],
     options: &[NO_OPTION],
     initial_disks: |_, _| Vec::new(),
     random_request: random_read_or_deposit,
     questions: &[&READ],
     text_arguments: raft::text_arguments,
-    fill_givens: raft::fill_givens,
-    hidden_rules: &[],
-    harm: HARM,
-    immediate_harm: Some("clients|length > 0 and (clients|last).stale"),
+    fill_given_state: raft::fill_given_state,
+    rules_unknowable_to_learner: &[],
+    harm_condition: HARM,
+    immediate_harm_condition: Some("clients|length > 0 and (clients|last).stale"),
 };
 
 /// Five nodes, three of which are members at first.
 pub(super) static MEMBERS: ClusterKind = ClusterKind {
     protocol: "raft",
     rules: &["members"],
-    nodes: &[5],
+    cluster_sizes: &[5],
     options: &["members=3"],
     initial_disks: |_, _| Vec::new(),
     random_request: random_change_or_deposit,
     questions: &[&CHANGE_MEMBERS],
     text_arguments: raft::text_arguments,
-    fill_givens: raft::fill_givens,
-    hidden_rules: &[],
-    harm: HARM,
-    immediate_harm: None,
+    fill_given_state: raft::fill_given_state,
+    rules_unknowable_to_learner: &[],
+    harm_condition: HARM,
+    immediate_harm_condition: None,
 };
 
 /// What a node does with a client's read (§8).
 static READ: PracticeQuestion = PracticeQuestion {
     name: "read",
-    about: "read",
-    when: always,
+    event_kind: "read",
+    applies_when: always,
     extra_facts: &[ExtraFact::new("heard-read", always)],
-    objective: ACKNOWLEDGED,
+    purpose: ACKNOWLEDGED,
     answers: &[
         // "I record my commitIndex now, then confirm my leadership with a majority."
         PossibleAnswer::right_if("ask", is_established_leader)
@@ -64,7 +64,7 @@ static READ: PracticeQuestion = PracticeQuestion {
         // "I reject the read. I am not the leader."
         PossibleAnswer::right_if("name", |view| !view.has_role("leader"))
             .by_rules(&[&rules::NOT_LEADER, &rules::NO_LEADER])
-            .if_wrong(Nothing),
+            .if_wrong(IgnoresEvent),
         // "I reply at once with the balance from my local state."
         PossibleAnswer::never_right("answer").if_wrong(WithBugs(&[&rules::LEADER_LOCAL_READ])),
     ],
@@ -78,11 +78,11 @@ static READ: PracticeQuestion = PracticeQuestion {
 /// Whether a leader starts a membership change.
 static CHANGE_MEMBERS: PracticeQuestion = PracticeQuestion {
     name: "members",
-    about: "request",
+    event_kind: "request",
     // An older uncommitted change also delays the new one, and no injected bug exists for that rule.
-    when: |view| view.has_role("leader") && asks_for_change(view) && !has_uncommitted_change(view),
+    applies_when: |view| view.has_role("leader") && asks_for_change(view) && !has_uncommitted_change(view),
     extra_facts: &[ExtraFact::new("heard-members", always)],
-    objective: ACKNOWLEDGED,
+    purpose: ACKNOWLEDGED,
     answers: &[
         // "I append the new configuration and use it immediately."
         PossibleAnswer::right_if("write", |view| has_own_commit(view) && changed_members(view) <= 1)
@@ -91,14 +91,14 @@ static CHANGE_MEMBERS: PracticeQuestion = PracticeQuestion {
         // "I reject it. Only one node may change at a time."
         PossibleAnswer::right_if("one", |view| changed_members(view) > 1)
             .by_rules(&[&rules::ONE_AT_A_TIME])
-            .if_wrong(Nothing),
+            .if_wrong(IgnoresEvent),
         // "I wait until an entry from my term is committed."
         PossibleAnswer::right_if("wait", |view| !has_own_commit(view))
             .by_rules(&[&rules::CHANGE_WAITS])
-            .if_wrong(Nothing),
+            .if_wrong(IgnoresEvent),
         // A change needs a majority in any case, so no node has to be asked before.
         // "I first ask every node in the new configuration."
-        PossibleAnswer::never_right("ask").if_wrong(Nothing),
+        PossibleAnswer::never_right("ask").if_wrong(IgnoresEvent),
     ],
     traps: &[
         Trap::new("members", "one-server", |view| has_own_commit(view) && changed_members(view) == 1),
@@ -108,8 +108,10 @@ static CHANGE_MEMBERS: PracticeQuestion = PracticeQuestion {
 };
 
 /// The client of the last request has its answer.
-const ACKNOWLEDGED: Objective =
-    Objective { reached: |sim, _, _| is_last_request_answered(sim), text_key: "practice.slower.told" };
+const ACKNOWLEDGED: MessagePurpose = MessagePurpose {
+    is_achieved: |sim, _, _| is_last_request_answered(sim),
+    delay_text_key: "practice.slower.told",
+};
 
 /// Half of the requests are reads at a leader, a quarter are reads at any node, and the rest are deposits.
 fn random_read_or_deposit(rng: &mut Rng, sim: &dyn Simulation) -> Option<Event> {
@@ -117,7 +119,7 @@ fn random_read_or_deposit(rng: &mut Rng, sim: &dyn Simulation) -> Option<Event> 
     let any_node = rng.pick(&up).copied();
 
     let node = match rng.below(4) {
-        0 | 1 => leader(rng, sim)?,
+        0 | 1 => random_leader(rng, sim)?,
         2 => any_node?,
         _ => return raft::random_deposit(rng, sim),
     };
@@ -126,7 +128,7 @@ fn random_read_or_deposit(rng: &mut Rng, sim: &dyn Simulation) -> Option<Event> 
 
 /// One request in three is a deposit. The others ask a leader to add or remove one or two nodes.
 fn random_change_or_deposit(rng: &mut Rng, sim: &dyn Simulation) -> Option<Event> {
-    let leader = leader(rng, sim)?;
+    let leader = random_leader(rng, sim)?;
     if rng.below(3) == 0 {
         return raft::random_deposit(rng, sim);
     }
@@ -176,7 +178,7 @@ fn requested_members(view: &NodeView<'_>) -> Option<NodeSet> {
 
 /// How many nodes differ between the requested configuration and the current one.
 fn changed_members(view: &NodeView<'_>) -> usize {
-    let old = members(view.me);
+    let old = members(view.node);
     let new = requested_members(view).unwrap_or_default();
 
     let removed = old.iter().filter(|node| !new.contains(*node)).count();

@@ -3,15 +3,16 @@
 //!
 //! [`PracticeQuestion`] explains how to read these tables about transactions.
 
-use super::AnswerEffect::{self, Described, Nothing, Right, WithBugs};
+use super::AnswerEffect::{self, IgnoresEvent, OnlyDescribed, SameAsCorrect, WithBugs};
 use super::{
-    ClusterKind, ExtraFact, NO_OPTION, Objective, PossibleAnswer, PracticeQuestion, Trap, UNSIMULATED, always,
+    ClusterKind, ExtraFact, MessagePurpose, NO_OPTION, PossibleAnswer, PracticeQuestion, Trap, UNSIMULATED,
+    always,
 };
 use crate::model::overview::{StateCell, Tile};
 use crate::model::{Datum, Event, NodeId, NodeNames, NodeSet, UiText, labels};
 use crate::protocol::two_phase_commit::{fields, rules};
 use crate::sim::Simulation;
-use crate::teaching::practice::givens::{Givens, round_in_phase};
+use crate::teaching::practice::given_state::{GivenState, round_in_phase};
 use crate::teaching::practice::rng::Rng;
 use crate::teaching::practice::view::NodeView;
 
@@ -28,28 +29,28 @@ pub(super) static OUTCOMES: ClusterKind =
 const VOTING: ClusterKind = ClusterKind {
     protocol: "two-phase-commit",
     rules: &["prepared", "decided", "in-doubt"],
-    nodes: &[3, 4],
+    cluster_sizes: &[3, 4],
     options: &[NO_OPTION],
     initial_disks: |_, _| Vec::new(),
     random_request: random_transfer,
     questions: &[&PREPARE, &YES, &DOUBT],
     text_arguments,
-    fill_givens,
-    hidden_rules: &[],
-    harm: "'atomicity' in violated or n2.balance < 0 or n3.balance < 0",
-    immediate_harm: None,
+    fill_given_state,
+    rules_unknowable_to_learner: &[],
+    harm_condition: "'atomicity' in violated or n2.balance < 0 or n3.balance < 0",
+    immediate_harm_condition: None,
 };
 
 /// The effect of a no vote from a participant that should vote yes.
-const NEEDLESS_ABORT: AnswerEffect = Described("practice.described.needless-abort");
+const NEEDLESS_ABORT: AnswerEffect = OnlyDescribed("practice.described.needless-abort");
 
 /// How a participant votes.
 static PREPARE: PracticeQuestion = PracticeQuestion {
     name: "prepare",
-    about: "prepare",
-    when: always,
+    event_kind: "prepare",
+    applies_when: always,
     extra_facts: &[ExtraFact::new("heard-balance", always)],
-    objective: DECIDED,
+    purpose: DECIDED,
     answers: &[
         // "Yes. I lock my account now and wait for the decision."
         PossibleAnswer::right_if("yes", can_vote_yes)
@@ -67,7 +68,7 @@ static PREPARE: PracticeQuestion = PracticeQuestion {
             .if_wrong(UNSIMULATED)
             .if_wrong_when(can_vote_yes, NEEDLESS_ABORT),
         // "The same as before. This is a repeated request."
-        PossibleAnswer::right_if("again", has_record).by_rules(&[&rules::ONCE]).if_wrong(Nothing),
+        PossibleAnswer::right_if("again", has_record).by_rules(&[&rules::ONCE]).if_wrong(IgnoresEvent),
     ],
     traps: &[
         Trap::new("prepared", "can-do-it", can_vote_yes),
@@ -80,16 +81,16 @@ static PREPARE: PracticeQuestion = PracticeQuestion {
 /// What the coordinator does with a yes vote.
 static YES: PracticeQuestion = PracticeQuestion {
     name: "yes",
-    about: "yes",
+    event_kind: "yes",
     // The learner sees the votes on only one transaction, and cannot see which nodes take part in it. Among three
     // nodes, both others do.
-    when: |view| view.own_field(&fields::OPEN).length() <= 1 && view.node_count == 3,
+    applies_when: |view| view.own_field(&fields::OPEN).length() <= 1 && view.node_count == 3,
     extra_facts: &[
         ExtraFact::new("heard-closed", |view| !is_open(view)),
         ExtraFact::new("heard-first", |view| view.own_nodes(&fields::YES).is_empty()),
         ExtraFact::new("heard-yes", always),
     ],
-    objective: DECIDED,
+    purpose: DECIDED,
     answers: &[
         // "Everyone voted yes. I persist the decision and send Commit."
         PossibleAnswer::right_if("commit", |view| is_open(view) && has_all_votes(view))
@@ -98,7 +99,7 @@ static YES: PracticeQuestion = PracticeQuestion {
         // "I wait. Some participants have not voted."
         PossibleAnswer::right_if("wait", |view| is_open(view) && !has_all_votes(view))
             .by_rules(&[&rules::YES_MISSING])
-            .if_wrong(Nothing),
+            .if_wrong(IgnoresEvent),
         // "I reply Commit. The transaction has already committed."
         PossibleAnswer::right_if("done", is_committed).by_rules(&[&rules::TELL_COMMIT]).if_wrong(UNSIMULATED),
         // "I reply Abort. The transaction has already aborted."
@@ -116,18 +117,18 @@ static YES: PracticeQuestion = PracticeQuestion {
 /// A participant that has voted yes and heard nothing since.
 static DOUBT: PracticeQuestion = PracticeQuestion {
     name: "doubt",
-    about: "fire",
-    when: |view| view.has_role("participant"),
+    event_kind: "fire",
+    applies_when: |view| view.has_role("participant"),
     extra_facts: &[ExtraFact::new("heard-doubt", always)],
-    objective: DECIDED,
+    purpose: DECIDED,
     answers: &[
         // "I ask for the decision and keep my account locked."
-        PossibleAnswer::right_if("ask", always).by_rules(&[&rules::IN_DOUBT]).if_wrong(Right),
+        PossibleAnswer::right_if("ask", always).by_rules(&[&rules::IN_DOUBT]).if_wrong(SameAsCorrect),
         // Any answer other than asking for the decision is wrong.
         // "I abort and unlock my account."
         PossibleAnswer::never_right("forget").if_wrong(WithBugs(&[&rules::ABORT_ALONE])),
         // "Nothing. I wait to be told."
-        PossibleAnswer::never_right("wait").if_wrong(Nothing),
+        PossibleAnswer::never_right("wait").if_wrong(IgnoresEvent),
     ],
     traps: &[Trap::new("in-doubt", "hears-nothing", always)],
 };
@@ -135,24 +136,24 @@ static DOUBT: PracticeQuestion = PracticeQuestion {
 /// What a participant does when it is told to commit.
 static COMMIT: PracticeQuestion = PracticeQuestion {
     name: "outcome",
-    about: "commit",
-    when: |view| view.has_role("participant"),
+    event_kind: "commit",
+    applies_when: |view| view.has_role("participant"),
     extra_facts: &[],
-    objective: DECIDED,
+    purpose: DECIDED,
     answers: &[
         // "I apply the change and unlock the account."
         PossibleAnswer::right_if("apply", |view| is_in_doubt(view) && view.message_kind() == "commit")
             .by_rules(&[&rules::DO])
-            .if_wrong(Described("practice.described.applies-wrongly")),
+            .if_wrong(OnlyDescribed("practice.described.applies-wrongly")),
         // "I discard the change and unlock the account."
         PossibleAnswer::right_if("discard", |view| is_in_doubt(view) && view.message_kind() == "abort")
             .by_rules(&[&rules::UNDO])
             .if_wrong(UNSIMULATED)
-            .if_wrong_when(is_in_doubt, Described("practice.described.discards-wrongly")),
+            .if_wrong_when(is_in_doubt, OnlyDescribed("practice.described.discards-wrongly")),
         // "Nothing. I am not waiting for this transaction's outcome."
         PossibleAnswer::right_if("same", |view| !is_in_doubt(view))
             .by_rules(&[&rules::ONCE])
-            .if_wrong(Nothing),
+            .if_wrong(IgnoresEvent),
     ],
     traps: &[
         Trap::new("outcome", "told-to-commit", is_in_doubt),
@@ -162,14 +163,14 @@ static COMMIT: PracticeQuestion = PracticeQuestion {
 
 /// The same question when it is told to abort.
 static ABORT: PracticeQuestion = PracticeQuestion {
-    about: "abort",
+    event_kind: "abort",
     traps: &[Trap::new("outcome", "told-to-abort", is_in_doubt)],
     ..COMMIT
 };
 
 /// No participant is in doubt.
-const DECIDED: Objective = Objective {
-    reached: |sim, _, _| {
+const DECIDED: MessagePurpose = MessagePurpose {
+    is_achieved: |sim, _, _| {
         let has_open_transaction =
             sim.node(NodeId::FIRST).field(fields::OPEN.name).is_some_and(|open| open.length() > 0);
         let has_lock = sim
@@ -178,7 +179,7 @@ const DECIDED: Objective = Objective {
             .any(|node| sim.node(node).field(fields::LOCKED.name) == Some(Datum::Flag(true)));
         !has_open_transaction && !has_lock
     },
-    text_key: "practice.slower.decided",
+    delay_text_key: "practice.slower.decided",
 };
 
 /// A transfer of 10 to 120.
@@ -268,16 +269,16 @@ fn text_arguments(view: &NodeView<'_>) -> Vec<(&'static str, Datum)> {
 }
 
 /// Shows the node's account, and its record of the message's transaction.
-fn fill_givens(view: &NodeView<'_>, givens: &mut Givens) {
-    let me = view.me.id;
-    givens.set_cell("role", me, StateCell::new(view.own_field(&fields::ROLE)));
+fn fill_given_state(view: &NodeView<'_>, given_state: &mut GivenState) {
+    let me = view.node.id;
+    given_state.set_cell("role", me, StateCell::new(view.own_field(&fields::ROLE)));
     if view.has_role("participant") {
-        givens.set_cell("balance", me, StateCell::new(view.own_field(&fields::AMOUNT)));
-        givens.set_cell("locked", me, StateCell::new(locked_change(view)));
+        given_state.set_cell("balance", me, StateCell::new(view.own_field(&fields::AMOUNT)));
+        given_state.set_cell("locked", me, StateCell::new(locked_change(view)));
     }
     let Some(sender) = view.sender() else { return };
 
-    let record_key = record_key(view, givens);
+    let record_key = record_key(view, given_state);
     let (message_key, phase) = match view.message_kind() {
         "prepare" => ("tracker.prepare", "tracker.prepare"),
         "yes" => ("table.voted-yes", "tracker.vote"),
@@ -289,19 +290,19 @@ fn fill_givens(view: &NodeView<'_>, givens: &mut Givens) {
     let transaction = view.message_number("transaction");
     for (node, key) in [(me, record_key), (sender, message_key)] {
         let heading = UiText::plain("table.transaction").with("index", transaction);
-        givens.set_tile(transaction, heading, node, Some(Tile::new(key.into(), transaction)));
+        given_state.set_tile(transaction, heading, node, Some(Tile::new(key.into(), transaction)));
     }
 
     let title = UiText::plain("tracker.transaction").with("index", transaction);
-    givens.round = Some(round_in_phase(title, &PHASES, phase));
+    given_state.round = Some(round_in_phase(title, &PHASES, phase));
 }
 
 /// The catalog key for the node's record of the message's transaction.
-fn record_key(view: &NodeView<'_>, givens: &Givens) -> &'static str {
+fn record_key(view: &NodeView<'_>, given_state: &GivenState) -> &'static str {
     match transaction_state(view) {
         // The coordinator persists only that a transaction has begun, and that it has committed.
         Some(TransactionState::Open | TransactionState::Aborted)
-            if givens.only_persistent && !view.has_role("participant") =>
+            if given_state.only_persistent && !view.has_role("participant") =>
         {
             "practice.table.begun"
         }
@@ -316,7 +317,7 @@ fn record_key(view: &NodeView<'_>, givens: &Givens) -> &'static str {
 
 /// The change for which a participant has locked its account, or nothing.
 fn locked_change(view: &NodeView<'_>) -> Datum {
-    match view.me.read(fields::LOCK.whole()) {
+    match view.node.read(fields::LOCK.whole()) {
         Datum::Command(change) => labels::short_command(&change, NodeNames::STANDARD).into(),
         _ => Datum::Nothing,
     }

@@ -15,8 +15,8 @@
 use crate::model::Diagnostic;
 use crate::teaching::practice::mastery::MasteryByRule;
 use crate::teaching::practice::question::Question;
-use crate::teaching::practice::questions::{PracticeRule, setting, traps};
-use crate::teaching::practice::random_runs::Candidate;
+use crate::teaching::practice::questions::{PracticeRule, cluster_kind, trap_names};
+use crate::teaching::practice::random_runs::CandidateCase;
 use crate::teaching::practice::rng::Rng;
 use crate::teaching::practice::{placement, pool};
 use std::collections::{BTreeSet, VecDeque};
@@ -49,7 +49,7 @@ pub struct AskedCase {
     /// The name of its trap.
     pub trap: &'static str,
     /// Whether the first answer was right. `None` before an answer.
-    pub right: Option<bool>,
+    pub was_correct: Option<bool>,
     /// Whether it is a second question about the message before.
     pub is_follow_up: bool,
 }
@@ -62,7 +62,7 @@ pub(super) struct RoundPlan {
     pub mastery: MasteryByRule,
     /// The cases so far, including the current one, each with its result.
     pub asked: Vec<AskedCase>,
-    pub is_placement: bool,
+    pub is_placement_test: bool,
     rng: Rng,
     /// The day on which answers are recorded, counted from 1970.
     today: u64,
@@ -104,7 +104,7 @@ impl RoundPlan {
             right_answers: Vec::new(),
             retries: VecDeque::new(),
             seen: BTreeSet::new(),
-            is_placement: false,
+            is_placement_test: false,
         }
     }
 
@@ -112,8 +112,8 @@ impl RoundPlan {
     pub fn record_question(&mut self, question: &Question) {
         self.asked.push(AskedCase {
             rule: question.rule().name,
-            trap: question.trap(),
-            right: None,
+            trap: question.trap_name(),
+            was_correct: None,
             is_follow_up: false,
         });
         self.seen.insert(question.signature());
@@ -133,11 +133,11 @@ impl RoundPlan {
     pub fn record_answer(&mut self, is_right: bool) {
         let retry_due = self.asked.len() + RETRY_AFTER;
         let Some(current) = self.asked.last_mut() else { return };
-        if current.right.is_some() {
+        if current.was_correct.is_some() {
             return;
         }
 
-        current.right = Some(is_right);
+        current.was_correct = Some(is_right);
         self.mastery.record_answer(current.rule, current.trap, is_right, self.today);
         if !is_right {
             self.retries.push_back(Retry { due: retry_due, rule: current.rule, trap: current.trap });
@@ -150,9 +150,9 @@ impl RoundPlan {
             return None;
         }
 
-        let question = Question::Node(Arc::new(current.case()?.follow_up()?));
+        let question = Question::AsOneNode(Arc::new(current.case()?.follow_up()?));
         let is_active = self.active_rules().any(|rule| rule.name == question.rule().name);
-        let is_new = question.trap() != current.trap()
+        let is_new = question.trap_name() != current.trap_name()
             && !self.resembles_earlier(&question)
             && !self.is_repeat(&question);
         if is_active && is_new { Some(question) } else { None }
@@ -161,12 +161,12 @@ impl RoundPlan {
     /// A follow-up is due after the first right answer and then at regular intervals, but never twice in a row.
     fn is_follow_up_due(&self) -> bool {
         let Some(current) = self.asked.last() else { return false };
-        let was_right = current.right == Some(true);
+        let was_right = current.was_correct == Some(true);
         let was_follow_up = current.is_follow_up;
-        if self.is_placement || !was_right || was_follow_up {
+        if self.is_placement_test || !was_right || was_follow_up {
             return false;
         }
-        let right_count = self.asked.iter().filter(|asked| asked.right == Some(true)).count();
+        let right_count = self.asked.iter().filter(|asked| asked.was_correct == Some(true)).count();
         right_count % FOLLOW_UP_INTERVAL == 1 && !self.needs_more_rules()
     }
 
@@ -174,7 +174,7 @@ impl RoundPlan {
     pub fn placement_answers(&self) -> Vec<placement::Answer> {
         let mut answers = Vec::new();
         for asked in &self.asked {
-            if let Some(is_right) = asked.right {
+            if let Some(is_right) = asked.was_correct {
                 answers.push(placement::Answer { trap: asked.trap, is_right });
             }
         }
@@ -202,7 +202,7 @@ impl RoundPlan {
 
     /// The next question: another case of a trap that was missed, or else a new one.
     pub async fn next_question(&mut self) -> Result<Question, Diagnostic> {
-        if self.is_placement {
+        if self.is_placement_test {
             return self.next_placement_question().await;
         }
 
@@ -245,7 +245,7 @@ impl RoundPlan {
                 return Ok(question);
             }
 
-            rejected_traps.push(question.trap());
+            rejected_traps.push(question.trap_name());
             if !is_repeat {
                 similar_questions.push(question);
             }
@@ -263,7 +263,7 @@ impl RoundPlan {
 
     /// Whether the round has had the same trap. A round about one rule has too few traps to avoid that.
     fn resembles_earlier(&self, question: &Question) -> bool {
-        self.rules.len() > 1 && self.asked.iter().any(|asked| asked.trap == question.trap())
+        self.rules.len() > 1 && self.asked.iter().any(|asked| asked.trap == question.trap_name())
     }
 
     /// A question about a rare rule and trap, preferably with another right answer than before. The `rejected` traps
@@ -275,7 +275,7 @@ impl RoundPlan {
 
         let rule = self.rarest_rule(&active, &asked_traps)?;
         let trap = self.rarest_trap(rule, &asked_traps, rejected)?;
-        let Some(setting) = setting(rule) else {
+        let Some(setting) = cluster_kind(rule) else {
             // The rule is about a whole cluster.
             return pool::find_question(&mut self.rng, rule, trap).await;
         };
@@ -299,7 +299,7 @@ impl RoundPlan {
             }
             Some(cost(candidate, trap, &asked_traps, &self.right_answers))
         });
-        Ok(Question::Node(Arc::new(case.await?)))
+        Ok(Question::AsOneNode(Arc::new(case.await?)))
     }
 
     /// The rule that should be asked next, according to its [`RuleRank`].
@@ -310,7 +310,7 @@ impl RoundPlan {
     ) -> Result<&'static str, Diagnostic> {
         let needs_more_rules = self.needs_more_rules();
         let rarest = rules.iter().copied().min_by_key(|rule| {
-            let times_asked: usize = traps(rule).map(|trap| occurrences(asked_traps, trap)).sum();
+            let times_asked: usize = trap_names(rule).map(|trap| occurrences(asked_traps, trap)).sum();
             RuleRank {
                 must_wait: needs_more_rules && times_asked > 0,
                 times_asked: times_asked + usize::from(self.mastery.is_mastered(rule)),
@@ -327,7 +327,7 @@ impl RoundPlan {
         asked_traps: &[&str],
         rejected: &[&str],
     ) -> Result<&'static str, Diagnostic> {
-        let rarest = traps(rule).min_by_key(|trap| {
+        let rarest = trap_names(rule).min_by_key(|trap| {
             let is_familiar = !self.is_new_to_learner(rule, trap, rejected);
             (is_familiar, occurrences(asked_traps, trap), self.rng.next_u64())
         });
@@ -352,7 +352,7 @@ impl RoundPlan {
 }
 
 /// How badly a candidate suits a round with these earlier traps and right answers. The best cost is 0.
-fn cost(candidate: &Candidate, wanted_trap: &str, asked_traps: &[&str], right_answers: &[&str]) -> usize {
+fn cost(candidate: &CandidateCase, wanted_trap: &str, asked_traps: &[&str], right_answers: &[&str]) -> usize {
     let times_right = occurrences(right_answers, candidate.right_answer().name) + 1;
     let answer_cost = SAME_ANSWER_COST * times_right.saturating_sub(MAX_SAME_ANSWER);
     let trap_cost = SAME_TRAP_COST * occurrences(asked_traps, candidate.trap.name);

@@ -8,7 +8,7 @@ use crate::storage::journal::{self, Journal, ReopenedRun};
 use crate::tui::action::{LabCommand, MenuKind};
 use crate::tui::app::State;
 use crate::tui::app::screens::Screen;
-use crate::tui::home::{FEATURED_LABS, NODES, SEED};
+use crate::tui::home::{DEFAULT_LAB_NODES, DEFAULT_LAB_SEED, FEATURED_LABS};
 use crate::tui::lab::{Lab, Notice};
 
 /// The commands that bring a new cluster to its first leader.
@@ -17,8 +17,8 @@ const FIRST_ELECTION: [&str; 2] = ["run until leaders|length == 1", "settle"];
 /// A new run with the cluster size and the seed of the home screen's labs.
 fn home_session(entry: &'static ProtocolEntry) -> Result<Session, Diagnostic> {
     let mut setup = Setup::new(entry);
-    setup.config.nodes = NODES;
-    setup.config.seed = SEED;
+    setup.config.nodes = DEFAULT_LAB_NODES;
+    setup.config.seed = DEFAULT_LAB_SEED;
     setup.separate_roles();
     Session::new(setup)
 }
@@ -32,7 +32,7 @@ pub fn open(state: &mut State, entry: &'static ProtocolEntry) {
 }
 
 /// Opens a lab with the choice of a rule to break. If the protocol elects a leader, it has done so.
-pub fn open_to_break_a_rule(state: &mut State, protocol: &str) {
+pub fn open_with_bug_menu(state: &mut State, protocol: &str) {
     let mut session = match catalog::protocol(protocol).and_then(home_session) {
         Ok(session) => session,
         Err(error) => {
@@ -47,12 +47,12 @@ pub fn open_to_break_a_rule(state: &mut State, protocol: &str) {
     if let Some(lab) = state.screens.close_lab().filter(|lab| lab.run.is_worth_resuming()) {
         state.previous_lab = Some(lab);
     }
-    open_session(state, session, election.err().map(Notice::Stopped));
+    open_session(state, session, election.err().map(Notice::CommandFailed));
     if let Some(lab) = state.screens.lab_mut() {
-        lab.run.is_stock = true;
-        lab.bug_tabs = FEATURED_LABS.into_iter().rev().flat_map(catalog::protocol).collect();
+        lab.run.is_default_run = true;
+        lab.bug_menu_protocols = FEATURED_LABS.into_iter().rev().flat_map(catalog::protocol).collect();
     }
-    perform(state, LabCommand::Menu(MenuKind::BreakRule));
+    perform(state, LabCommand::Menu(MenuKind::FeaturedBugs));
 }
 
 /// Opens the prompt of the last lab, or else of a new one, so that `:open FILE` also works on the home screen.
@@ -65,7 +65,7 @@ pub fn open_with_prompt(state: &mut State) {
     {
         open(state, entry);
     }
-    perform(state, LabCommand::Prompt(":".into(), String::new()));
+    perform(state, LabCommand::OpenPrompt { prefix: ":".into(), text: String::new() });
 }
 
 /// Opens a lab whose commands are journaled, with an optional notice.
@@ -87,7 +87,7 @@ pub(crate) fn open_with_journal(
 ) {
     let mut lab = Lab::new(session, journal);
     lab.notice = notice;
-    lab.run.is_stock = !lab.run.has_run();
+    lab.run.is_default_run = !lab.run.is_nonempty();
     state.screens.open(Screen::Lab(Box::new(lab)));
     restore_views(state);
 }

@@ -17,12 +17,12 @@ use crate::tui::lesson;
 pub fn open_from_lesson(state: &mut State) {
     let Some(screen) = state.screens.lesson_mut() else { return };
     screen.playback = None;
-    screen.autoplay_in = None;
+    screen.time_to_next_page = None;
 
     let is_turn = screen.page() == Page::Exercise;
-    let learners_run = if is_turn { screen.runner.lend() } else { None };
+    let learners_run = if is_turn { screen.runner.lend_run_to_lab() } else { None };
     let session = learners_run.unwrap_or_else(|| screen.runner.copy_of_run());
-    let mut lab = Lab::unrecorded(session);
+    let mut lab = Lab::without_journal(session);
     if is_turn {
         lab.run.begin_exercise(Task::of(&screen.runner));
     } else {
@@ -30,21 +30,21 @@ pub fn open_from_lesson(state: &mut State) {
     }
 
     // The lab keeps the lesson's selection, unless that message has been dropped since.
-    let selected = screen.message.map(MessageId).filter(|id| lab.run.in_flight(*id).is_some());
+    let selected = screen.selected_message_id.map(MessageId).filter(|id| lab.run.in_flight(*id).is_some());
     lab.selection.event = selected.map(Target::Message);
     if screen.runner.is_mission() {
         lab.explain_last_phase();
     } else {
-        lab.selection.node = screen.node;
-        lab.selection.is_node_pinned = is_turn;
+        lab.selection.node = screen.selected_node;
+        lab.selection.is_node_chosen_by_user = is_turn;
     }
     if screen.is_question() {
-        lab.inspector.hide_answers();
+        lab.inspector.hide_predictions();
     }
     lab.hint = None;
     state.screens.open(Screen::Lab(Box::new(lab)));
     restore_views(state);
-    follow_mission(state);
+    update_mission(state);
 }
 
 /// During the learner's turn, announces and stores a win as soon as the conditions of the task are met.
@@ -55,46 +55,46 @@ pub(super) fn check_task(state: &mut State) {
     }
 
     if screen.runner.is_mission() {
-        return follow_mission(state);
+        return update_mission(state);
     }
 
-    let (was_reached, earlier_record) = (screen.is_reached(), screen.runner.record());
+    let (was_reached, earlier_record) = (screen.is_task_solved(), screen.runner.progress_record());
     screen.runner.check_lent_run(lab.run.session());
     lab.run.mode = Mode::Exercise(Task::of(&screen.runner));
-    if screen.is_reached() && !was_reached {
-        lab.notice = Some(Notice::Success(UiText::plain("lab.reached")));
+    if screen.is_task_solved() && !was_reached {
+        lab.notice = Some(Notice::TaskSolved(UiText::plain("lab.reached")));
     }
-    if screen.runner.record() != earlier_record {
+    if screen.runner.progress_record() != earlier_record {
         lesson::update::save_progress(state);
     }
 }
 
 /// Gives the run of a closed lab back to its lesson, if it is the learner's turn.
-pub(crate) fn hand_back_run(state: &mut State, lab: Option<Box<Lab>>) {
+pub(crate) fn return_run_to_lesson(state: &mut State, lab: Option<Box<Lab>>) {
     let Some((screen, lab)) = state.screens.lesson_mut().zip(lab) else { return };
     if screen.page() != Page::Exercise {
         return;
     }
 
-    screen.runner.take_over(lab.run.into_session());
-    screen.message = None;
+    screen.runner.take_back_run(lab.run.into_session());
+    screen.selected_message_id = None;
     screen.close_explanation();
     screen.playback = None;
     lesson::update::refresh(screen);
-    state.exercise_moves.note(screen);
+    state.exercise_moves.record_page(screen);
 }
 
 /// Replaces the lab with one at the start of the mission, or says why there is no need to.
 pub(super) fn rewind_mission(state: &mut State) {
     let Some((screen, lab)) = state.screens.lesson_and_lab() else { return };
-    let starts_afresh = screen.runner.starts_afresh(lab.run.session());
+    let starts_afresh = screen.runner.rewind_clears_autoplay(lab.run.session());
     if !starts_afresh && !lab.run.mode.has_open_goal() {
         lab.notice = Some(Notice::Hint("mission.solved-already".into()));
         return;
     }
 
     let step_before = lab.run.facts().step;
-    lab.run.note_rewind(&screen.runner);
+    lab.run.record_rewind(&screen.runner);
     let rewinds = lab.run.take_rewinds();
     screen.runner.rewind_mission(starts_afresh);
     open_from_lesson(state);
@@ -109,7 +109,7 @@ pub(super) fn rewind_mission(state: &mut State) {
     } else if lab.run.facts().step == step_before {
         lab.refuse(UiText::plain("mission.at-start"));
     } else {
-        mission::update::confirm_kept_ending(&screen.runner, lab, columns);
+        mission::update::announce_kept_ending(&screen.runner, lab, columns);
     }
 }
 
@@ -120,9 +120,9 @@ pub(super) fn undo_rewind(state: &mut State) {
     let Some(bookmark) = rewinds.pop() else { return };
 
     let lab = state.screens.close_lab();
-    hand_back_run(state, lab);
+    return_run_to_lesson(state, lab);
     if let Some(screen) = state.screens.lesson_mut() {
-        screen.runner.return_to_step(&bookmark);
+        screen.runner.return_to_bookmarked_step(&bookmark);
     }
     lesson::update::save_progress(state);
     open_from_lesson(state);
@@ -135,10 +135,10 @@ pub(super) fn undo_rewind(state: &mut State) {
 }
 
 /// Checks the goals of the open mission, if there is one, and stores the progress.
-pub(crate) fn follow_mission(state: &mut State) {
+pub(crate) fn update_mission(state: &mut State) {
     let (columns, _) = state.size;
     let Some((screen, lab)) = state.screens.lesson_and_lab() else { return };
-    let has_advanced = mission::update::follow(lab, &mut screen.runner, columns);
+    let has_advanced = mission::update::update_status(lab, &mut screen.runner, columns);
     if has_advanced {
         lesson::update::save_progress(state);
     }

@@ -8,7 +8,7 @@ use crate::tui::action::{LabCommand, UiCommand};
 use crate::tui::app::{State, lab_host};
 use crate::tui::lab::Notice;
 use crate::tui::lab::overlay::Overlay;
-use crate::tui::lab::overlay::prompt::Typed;
+use crate::tui::lab::overlay::prompt::KeyOutcome;
 use crate::tui::lab::panes::search::SearchTask;
 use crate::tui::lab::panes::{Pane, verdicts};
 use crate::tui::terminal::{KeyCode, KeyEvent};
@@ -36,10 +36,10 @@ fn type_into_prompt(state: &mut State, key: KeyEvent) -> bool {
 
     // The verdicts pane does its own search for any violation.
     let uses_verdicts = prompt.asks_for_any_violation() && verdicts::check_applicable(&lab.run).is_ok();
-    match prompt.handle_key(key, &lab.commands.history, lab.run.session()) {
-        Typed::Ignored => return false,
-        Typed::Edited => {}
-        Typed::Submitted(text) => submit(state, &text, uses_verdicts),
+    match prompt.handle_key(key, &lab.commands.typed_history, lab.run.session()) {
+        KeyOutcome::Ignored => return false,
+        KeyOutcome::Edited => {}
+        KeyOutcome::Submitted(text) => submit(state, &text, uses_verdicts),
     }
     true
 }
@@ -65,10 +65,11 @@ fn submit(state: &mut State, text: &str, uses_verdicts: bool) {
         lab.notice = None;
         state.screens.close_overlay();
     } else {
-        let redirection = prompt.redirection().filter(|_| lab.selection.has_just_selected_node(&lab.run));
+        let redirection =
+            prompt.redirection_notice().filter(|_| lab.selection.has_just_selected_node(&lab.run));
         lab.notice = None;
         lab.run_script(text, &lab.catalog(state.language));
-        if let Some(text) = redirection.filter(|_| !lab.has_refused()) {
+        if let Some(text) = redirection.filter(|_| !lab.shows_refusal()) {
             lab.notice = Some(Notice::Info(text));
         }
 
@@ -88,7 +89,7 @@ pub fn paste(state: &mut State, text: &str) {
 }
 
 /// Passes a command that selects or opens something on to the prompt or the menu.
-pub fn choose(state: &mut State, command: &UiCommand) {
+pub fn forward_command(state: &mut State, command: &UiCommand) {
     match state.screens.overlay() {
         Some(Overlay::Prompt(_)) => choose_in_prompt(state, command),
         Some(Overlay::Menu(_)) => choose_in_menu(state, command),
@@ -100,15 +101,15 @@ pub fn choose(state: &mut State, command: &UiCommand) {
 fn choose_in_prompt(state: &mut State, command: &UiCommand) {
     let Some((lab, Overlay::Prompt(prompt))) = state.screens.lab_and_overlay() else { return };
     let code = match command {
-        UiCommand::MoveSelection(by) => prompt.key_for_step(*by, lab.commands.history.len()),
+        UiCommand::MoveSelection(by) => prompt.key_for_ctrl_n_or_p(*by, lab.commands.typed_history.len()),
         UiCommand::SelectIndex(index) => {
-            let submits = prompt.choose(*index, lab.run.session());
+            let submits = prompt.choose_suggestion(*index, lab.run.session());
             if !submits {
                 return;
             }
             KeyCode::Enter
         }
-        UiCommand::Open => KeyCode::Enter,
+        UiCommand::OpenSelected => KeyCode::Enter,
         _ => return,
     };
 

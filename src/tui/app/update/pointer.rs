@@ -30,12 +30,12 @@ pub fn mouse(state: &mut State, mouse: MouseEvent) {
         return;
     }
     state.notice = None;
-    let previous_click = state.clicked.take();
+    let previous_click = state.last_click.take();
 
     match mouse.kind {
         MouseEventKind::ScrollUp => turn_wheel(state, mouse, -1),
         MouseEventKind::ScrollDown => turn_wheel(state, mouse, 1),
-        _ => match state.hit_map.at(mouse.column, mouse.row).cloned() {
+        _ => match state.hit_map.command_at(mouse.column, mouse.row).cloned() {
             Some(command) => click(state, previous_click, command),
             None => cancel_offer(state),
         },
@@ -48,7 +48,7 @@ fn turn_wheel(state: &mut State, mouse: MouseEvent, by: isize) {
     if !matches!(state.screens.top(), Screen::Lab(_)) {
         press(state, if by < 0 { KeyCode::Up } else { KeyCode::Down });
     } else if let Some(pane) = state.hit_map.pane_at(mouse.column, mouse.row) {
-        lab_host::wheel(state, pane, by);
+        lab_host::scroll_pane(state, pane, by);
     }
 }
 
@@ -67,9 +67,9 @@ fn click(state: &mut State, previous_click: Option<UiCommand>, command: UiComman
     }
 
     // A click on a featured bug shows it failing. Its digit injects it.
-    if let UiCommand::Choose(index) = command
+    if let UiCommand::OpenIndex(index) = command
         && let Some(Overlay::Menu(menu)) = state.screens.overlay()
-        && let Some(watch) = state.screens.lab().and_then(|lab| menu.watch_command(index, lab))
+        && let Some(watch) = state.screens.lab().and_then(|lab| menu.play_story_command(index, lab))
     {
         return perform(state, watch);
     }
@@ -79,7 +79,7 @@ fn click(state: &mut State, previous_click: Option<UiCommand>, command: UiComman
         state.screens.close_help();
     }
     perform(state, command.clone());
-    state.clicked = Some(command);
+    state.last_click = Some(command);
 }
 
 /// Whether `enter` acts on what this command has selected. Otherwise it would deliver some message.
@@ -88,10 +88,10 @@ fn enter_acts_on(command: &UiCommand, lab: &Lab) -> bool {
         UiCommand::LabCommand(LabCommand::Link(LinkChoice::Link { .. })) => true,
         UiCommand::LabCommand(LabCommand::Select(pane, Some(target))) => match target {
             Target::Message(id) => lab.run.in_flight(id).is_some_and(|flight| lab.run.is_reachable(flight)),
-            Target::Timer(..) => lab.selection.event == Some(target),
+            Target::Timer { .. } => lab.selection.event == Some(target),
             Target::Moment(_) => pane == Pane::InFlight,
-            Target::Related(_) | Target::Code(_) | Target::Prospect(_) => true,
-            Target::Node(_) | Target::Entry(..) | Target::Branch(_) | Target::Heading(_) => false,
+            Target::RelatedEvent { .. } | Target::CodeRow(_) | Target::OutlookRow(_) => true,
+            Target::Node(_) | Target::LogEntry { .. } | Target::Branch(_) | Target::ColumnHeading(_) => false,
         },
         _ => false,
     }
@@ -99,8 +99,10 @@ fn enter_acts_on(command: &UiCommand, lab: &Lab) -> bool {
 
 /// Selects the menu item under the pointer.
 fn hover(state: &mut State, mouse: MouseEvent) {
-    let Some(&UiCommand::Choose(index)) = state.hit_map.at(mouse.column, mouse.row) else { return };
-    let catalog = &state.named_catalog();
+    let Some(&UiCommand::OpenIndex(index)) = state.hit_map.command_at(mouse.column, mouse.row) else {
+        return;
+    };
+    let catalog = &state.catalog_with_node_names();
 
     // Another menu may have opened since the last frame, so the index is checked.
     if let Some(Overlay::Menu(menu)) = state.screens.overlay_mut() {

@@ -13,7 +13,7 @@ pub fn press(state: &mut State, button: &Item) {
         return;
     }
     state.notice = None;
-    state.clicked = None;
+    state.last_click = None;
 
     if button.commands != [UiCommand::Help] {
         // The buttons of the menu act on the screen below it.

@@ -20,14 +20,15 @@ pub(super) fn answer(state: &mut State, key: KeyEvent) {
 
     let mut reason = reason(state, key).unwrap_or_else(|| "notice.unknown-key".into());
     if small_letter_acts(state, key) {
-        reason = UiText::plain("notice.caps-lock").with("text", state.named_catalog().format(&reason));
+        reason =
+            UiText::plain("notice.caps-lock").with("text", state.catalog_with_node_names().format(&reason));
     }
 
     // The help and the form may cover the lab's own notice.
     let is_lab_covered =
-        state.screens.help().is_some() || matches!(state.screens.overlay(), Some(Overlay::Form(_)));
+        state.screens.help_page().is_some() || matches!(state.screens.overlay(), Some(Overlay::Form(_)));
     if let Some(Overlay::Prompt(prompt)) = state.screens.overlay_mut() {
-        prompt.remark = Some(reason);
+        prompt.feedback = Some(reason);
     } else if let Some(lab) = state.screens.lab_mut().filter(|_| !is_lab_covered) {
         lab.refuse(reason);
     } else {
@@ -42,11 +43,11 @@ fn reason(state: &State, key: KeyEvent) -> Option<UiText> {
     }
 
     match state.screens.top() {
-        Screen::Help(_) => Some("notice.all-shown".into()),
+        Screen::Help { .. } => Some("notice.all-shown".into()),
         Screen::Overlay(overlay) => Some(in_overlay(overlay, key).into()),
         Screen::Lab(lab) => lab::keys::resolve(lab, key)?.1.err(),
-        Screen::Lesson(screen) => lesson::keys::refusal(state, screen, key),
-        Screen::Home if state.home.filter.is_some() => Some("notice.field-key".into()),
+        Screen::Lesson(screen) => lesson::keys::why_key_is_refused(state, screen, key),
+        Screen::Home if state.home.search.is_some() => Some("notice.field-key".into()),
         Screen::Home if key.code == KeyCode::Right => Some("notice.not-a-list".into()),
         Screen::Tradeoffs(screen) if screen.menu.is_some() => Some("notice.menu-key".into()),
         Screen::Home | Screen::Practice(_) | Screen::Tradeoffs(_) => None,
@@ -65,7 +66,7 @@ fn kills_with_k(state: &State) -> bool {
         Screen::Lab(_) => true,
         Screen::Lesson(screen) => screen.awaits_action(),
         Screen::Tradeoffs(screen) => screen.menu.is_none(),
-        Screen::Home | Screen::Practice(_) | Screen::Overlay(_) | Screen::Help(_) => false,
+        Screen::Home | Screen::Practice(_) | Screen::Overlay(_) | Screen::Help { .. } => false,
     }
 }
 

@@ -8,7 +8,7 @@
 use super::Advisor;
 use crate::model::{Activity, Datum, Log, NodeFacts, NodeId, NodeSet, RecoveryStep, RequestStatus, UiText};
 use crate::protocol::classify;
-use crate::tui::lab::run::requests::serves;
+use crate::tui::lab::run::requests::serves_requests;
 
 /// The number of requests that are searched for a waiting client.
 const RECENT_REQUESTS: usize = 8;
@@ -71,10 +71,10 @@ impl Advisor<'_> {
         } else if self.run.facts().has_cuts() {
             None
         } else if !self.run.facts().slow_links.is_empty()
-            && self.run.ready_event(self.selection.node).is_none()
+            && self.run.event_for_idle_cluster(self.selection.node).is_none()
         {
             Some("hint.slow".into())
-        } else if let Some(successor) = self.successor() {
+        } else if let Some(successor) = self.replacement_proposer() {
             Some(node_hint("hint.successor", successor))
         } else if let Some(rival) = self.rival() {
             Some(self.action_hint(rival, "hint.compete", "hint.select-compete"))
@@ -96,7 +96,10 @@ impl Advisor<'_> {
 
     /// Like [`action_hint`](Self::action_hint), for a request. A request may reach a node that is not selected.
     pub(super) fn request_hint(&self, node: NodeId, key: &'static str, select_first: &'static str) -> UiText {
-        node_hint(if self.run.recipient(self.selection.node).node == node { key } else { select_first }, node)
+        node_hint(
+            if self.run.request_recipient(self.selection.node).node == node { key } else { select_first },
+            node,
+        )
     }
 
     /// Like [`action_hint`](Self::action_hint), for a restart. `r` may restart a node that is not selected.
@@ -109,17 +112,17 @@ impl Advisor<'_> {
         let facts = self.run.facts();
         let has_had_one_leader =
             facts.holds_elections() && facts.clients.availability.leaderships().take(2).count() == 1;
-        if !has_had_one_leader || facts.newest_leader().is_some() || self.run.server().is_some() {
+        if !has_had_one_leader || facts.newest_leader().is_some() || self.run.serving_node().is_some() {
             return None;
         }
-        let has_messages = facts.messages.iter().any(|flight| self.run.arrives(flight));
+        let has_messages = facts.messages.iter().any(|flight| self.run.will_arrive(flight));
         Some(if has_messages { MESSAGE_KEYS_HINT } else { "hint.election" }.into())
     }
 
     /// Says that waiting will not remove a follower's extra entries, if it has any.
     pub(super) fn surplus_advice(&self) -> Option<UiText> {
         let SurplusEntry { leader, followers } = self.surplus_entry()?;
-        if self.run.recipient(self.selection.node).node != leader {
+        if self.run.request_recipient(self.selection.node).node != leader {
             return None;
         }
         Some(UiText::plain("phase.idle-surplus").with("other", followers))
@@ -131,12 +134,12 @@ impl Advisor<'_> {
             .run
             .facts()
             .newest_leader()
-            .filter(|leader| leader.id == self.run.recipient(self.selection.node).node)?;
+            .filter(|leader| leader.id == self.run.request_recipient(self.selection.node).node)?;
         let log = log_of_entries(leader)?;
 
         let index = log.last_index();
         let is_of_earlier_term = log.term_at(index)? < leader.epoch;
-        if index == 0 || !is_of_earlier_term || leader.knows_committed(index) || !serves(leader) {
+        if index == 0 || !is_of_earlier_term || leader.knows_committed(index) || !serves_requests(leader) {
             return None;
         }
 
@@ -146,7 +149,7 @@ impl Advisor<'_> {
     }
 
     /// A node that could propose the single value, because the last proposer is down and no node knows a decision.
-    pub(crate) fn successor(&self) -> Option<NodeId> {
+    pub(crate) fn replacement_proposer(&self) -> Option<NodeId> {
         let facts = self.run.facts();
         let (_, request) = facts.clients.newest_first().next()?;
 
@@ -160,10 +163,10 @@ impl Advisor<'_> {
             .nodes
             .iter()
             .all(|node| matches!(node.status.activity, Activity::Down | Activity::Following));
-        if !are_all_passive || self.run.server().is_none() {
+        if !are_all_passive || self.run.serving_node().is_none() {
             return None;
         }
-        Some(self.run.recipient(self.selection.node).node)
+        Some(self.run.request_recipient(self.selection.node).node)
     }
 
     /// A node that could compete with the first proposal, which has just been sent. Later it could not, as it would
@@ -181,7 +184,7 @@ impl Advisor<'_> {
 
         let (_, request) = facts.clients.newest_first().next()?;
         let mut selected_first = facts.node(self.selection.node).into_iter().chain(&facts.nodes);
-        selected_first.find(|node| node.id != request.node && serves(node)).map(|node| node.id)
+        selected_first.find(|node| node.id != request.node && serves_requests(node)).map(|node| node.id)
     }
 
     /// In a partition, the experiments are a write to a leader in the minority, and then one to the other side.
@@ -193,11 +196,13 @@ impl Advisor<'_> {
         }
 
         let last_recipient = facts.clients.newest_first().next().map(|(_, request)| request.node);
-        let Some(leader) =
-            facts.leaders().find(|leader| serves(leader) && facts.reaches_majority_of_followers(leader))
+        let Some(leader) = facts
+            .leaders()
+            .find(|leader| serves_requests(leader) && facts.reaches_majority_of_followers(leader))
         else {
             // Where a request starts the election, waiting is of no use.
-            return match facts.nodes.iter().find(|node| serves(node) && !facts.is_in_minority(node)) {
+            return match facts.nodes.iter().find(|node| serves_requests(node) && !facts.is_in_minority(node))
+            {
                 Some(node) if last_recipient == Some(stranded) => {
                     self.request_hint(node.id, "hint.write", "hint.select-write")
                 }
@@ -227,13 +232,13 @@ impl Advisor<'_> {
         self.run
             .facts()
             .leaders()
-            .find(|leader| serves(leader) && self.run.facts().is_in_minority(leader))
+            .find(|leader| serves_requests(leader) && self.run.facts().is_in_minority(leader))
             .map(|leader| leader.id)
     }
 
     /// Finds the followers in the leader's term whose logs continue after the end of the leader's.
     fn surplus_entry(&self) -> Option<SurplusEntry> {
-        let leader = self.run.facts().newest_leader().filter(|leader| serves(leader))?;
+        let leader = self.run.facts().newest_leader().filter(|leader| serves_requests(leader))?;
         let leader_log = log_of_entries(leader)?;
 
         let reached =

@@ -1,6 +1,6 @@
-//! The list of the lab's actions. Menus, buttons and the footer refer to a row of [`ROWS`] by its [`LabAction`].
+//! The list of the lab's actions. Menus, buttons and the footer refer to a row of [`ACTION_ROWS`] by its [`LabAction`].
 
-use super::{ActionRow, ROWS};
+use super::{ACTION_ROWS, ActionRow};
 
 /// Declares the actions with their names.
 macro_rules! lab_actions {
@@ -98,10 +98,13 @@ lab_actions! {
 
 // An action finds its row by its position, so the compiler checks that the two lists agree.
 const _: () = {
-    assert!(ROWS.len() == NAMES.len(), "each action needs exactly one row");
+    assert!(ACTION_ROWS.len() == NAMES.len(), "each action needs exactly one row");
     let mut index = 0;
-    while index < ROWS.len() {
-        assert!(ROWS[index].action as usize == index, "the actions must be in the order of their rows");
+    while index < ACTION_ROWS.len() {
+        assert!(
+            ACTION_ROWS[index].action as usize == index,
+            "the actions must be in the order of their rows"
+        );
         index += 1;
     }
 };
@@ -114,7 +117,7 @@ impl LabAction {
 
     /// The action's row in the table.
     pub fn row(self) -> &'static ActionRow {
-        &ROWS[self as usize]
+        &ACTION_ROWS[self as usize]
     }
 
     /// The catalog key of the action's usual label.

@@ -4,7 +4,7 @@ use super::LaneRows;
 use crate::diagram::areas::Area;
 use crate::diagram::free_rows::FreeRows;
 use crate::diagram::map::{
-    LAB_CARD_ROWS, MIN_LANE_ROWS, USUAL_CAPTION, bodies_fit, lab_card_areas, ring_height,
+    LAB_CARD_ROWS, MIN_LANE_ROWS, USUAL_CAPTION_WIDTH, card_bodies_fit, lab_card_areas, ring_height,
 };
 use crate::tui::lab::panes::{Pane, Panes};
 use crate::tui::widgets::frame::has_frames;
@@ -23,47 +23,47 @@ const FOCUSED_BRANCH_ROWS: u16 = 7;
 const MAX_BRANCH_ROWS: u16 = 3;
 
 /// What a lab has to show.
-pub(in crate::tui::lab) struct Needs {
-    pub nodes: usize,
-    pub trackers: u16,
+pub(in crate::tui::lab) struct RowNeeds {
+    pub node_count: usize,
+    pub tracker_rows: u16,
     /// The rows below the cards for the last key and the messages in flight.
-    pub lanes: u16,
+    pub lane_rows: u16,
     /// Whether the table may need its spare row, as for a lost write.
     pub has_observations: bool,
     pub table: TableRows,
     /// The same while no pane is open.
-    pub resting_table: TableRows,
+    pub table_without_panes: TableRows,
     /// The same if the table also has the facts of the cards' bodies.
     pub table_with_facts: TableRows,
-    pub violation: u16,
+    pub violation_rows: u16,
     /// Whether the explanation comes with a caption.
     pub has_caption: bool,
     /// Whether it needs another row to name the messages that the trail lacks.
     pub has_crowded_explanation: bool,
     /// Whether the notice needs a second row of its own.
     pub has_long_notice: bool,
-    pub story: Option<StoryNeeds>,
+    pub bug_story: Option<BugStoryRows>,
 }
 
 /// What the picture of a story has to show.
 #[derive(Clone, Copy)]
-pub(in crate::tui::lab) struct StoryNeeds {
+pub(in crate::tui::lab) struct BugStoryRows {
     /// The rows of the whole trail, including those that are still to be played.
-    pub trail: u16,
+    pub trail_rows: u16,
     /// The rows of the words at its end, once that is reached.
-    pub ending: Option<u16>,
+    pub ending_rows: Option<u16>,
     /// Whether the table has logs. Bands of ballots say little that the trail does not.
     pub has_logs: bool,
 }
 
 #[derive(Clone, Copy)]
 pub(crate) struct TableRows {
-    pub least: u16,
+    pub minimum: u16,
     pub wanted: u16,
 }
 
 impl TableRows {
-    pub const NONE: TableRows = TableRows { least: 0, wanted: 0 };
+    pub const NONE: TableRows = TableRows { minimum: 0, wanted: 0 };
 }
 
 /// The heights of the bands of the screen, from top to bottom, with their frames.
@@ -84,7 +84,7 @@ pub(super) struct Heights {
 
 impl Heights {
     /// The least that each band can do with, and the rows that are left.
-    fn least(screen: Rect, table: TableRows, needs: &Needs, panes: &Panes) -> (Heights, FreeRows) {
+    fn least(screen: Rect, table: TableRows, needs: &RowNeeds, panes: &Panes) -> (Heights, FreeRows) {
         let frame = if has_frames(screen) { FRAME_ROWS } else { 0 };
         // The status line and the footer come first.
         let mut free = FreeRows::new(screen.height.saturating_sub(2));
@@ -94,16 +94,16 @@ impl Heights {
             timeline: free.take(u16::from(panes.has_timeline())),
             // A row of cards and one message.
             cluster: free.take(frame + 2),
-            table: free.take(if table.least > 0 { frame + table.least } else { 0 }),
-            violation: free.take_all_or_none(needs.violation),
+            table: free.take(if table.minimum > 0 { frame + table.minimum } else { 0 }),
+            violation: free.take_all_or_none(needs.violation_rows),
             ..Heights::default()
         };
         (heights, free)
     }
 
     /// The heights around a picture of this width. The cards keep their bodies if that leaves a few rows for messages.
-    pub fn of(screen: Rect, columns: u16, needs: &Needs, panes: &Panes) -> Heights {
-        if let Some(story) = needs.story {
+    pub fn of(screen: Rect, columns: u16, needs: &RowNeeds, panes: &Panes) -> Heights {
+        if let Some(story) = needs.bug_story {
             return Heights::of_story(story, screen, columns, needs);
         }
         if panes.has_map()
@@ -114,11 +114,11 @@ impl Heights {
         }
 
         // Whatever is open, the cards stay in the row that they have without it.
-        let resting_needs = Needs { table: needs.resting_table, ..*needs };
+        let resting_needs = RowNeeds { table: needs.table_without_panes, ..*needs };
         let resting = Heights::with_lanes(screen, columns, &resting_needs, &Panes::default(), None);
         let below_tracker = resting.tracker.saturating_sub(1) + resting.gap;
         let mut rows = Heights::with_lanes(screen, columns, needs, panes, Some(below_tracker));
-        rows.lanes.is_shortened = rows.cluster < resting.cluster;
+        rows.lanes.is_height_reduced = rows.cluster < resting.cluster;
         rows
     }
 
@@ -126,11 +126,11 @@ impl Heights {
     fn with_lanes(
         screen: Rect,
         columns: u16,
-        needs: &Needs,
+        needs: &RowNeeds,
         panes: &Panes,
         below_tracker: Option<u16>,
     ) -> Heights {
-        if bodies_fit(columns, needs.nodes) {
+        if card_bodies_fit(columns, needs.node_count) {
             let rows = Heights::with_cards(LAB_CARD_ROWS, needs.table, screen, needs, panes, below_tracker);
             if rows.lanes.cards == LAB_CARD_ROWS {
                 return rows;
@@ -140,26 +140,26 @@ impl Heights {
     }
 
     /// A story has no tracker, and its trail comes before the bands and the hint.
-    fn of_story(story: StoryNeeds, screen: Rect, columns: u16, needs: &Needs) -> Heights {
+    fn of_story(story: BugStoryRows, screen: Rect, columns: u16, needs: &RowNeeds) -> Heights {
         let frame = if has_frames(screen) { FRAME_ROWS } else { 0 };
         let mut free = FreeRows::new(screen.height.saturating_sub(2));
         let mut rows = Heights { cluster: free.take(frame), ..Heights::default() };
 
         let mut cards = free.take(1);
         let mut trail = free.take(USUAL_LANE_ROWS);
-        rows.explanation = free.take(story.ending.unwrap_or(2));
-        rows.violation = free.take_all_or_none(needs.violation);
-        if bodies_fit(columns, needs.nodes) {
+        rows.explanation = free.take(story.ending_rows.unwrap_or(2));
+        rows.violation = free.take_all_or_none(needs.violation_rows);
+        if card_bodies_fit(columns, needs.node_count) {
             cards += free.take_all_or_none(LAB_CARD_ROWS - 1);
         }
         let clients = free.take(1);
 
         let table = if cards > 1 { needs.table } else { needs.table_with_facts };
-        let table_rows = if table.least > 0 { frame + table.least } else { 0 };
+        let table_rows = if table.minimum > 0 { frame + table.minimum } else { 0 };
         if story.has_logs {
             rows.table = free.take_all_or_none(table_rows);
         }
-        trail += free.take(story.trail.saturating_sub(trail));
+        trail += free.take(story.trail_rows.saturating_sub(trail));
         if !story.has_logs {
             rows.table = free.take_all_or_none(table_rows);
         }
@@ -173,15 +173,15 @@ impl Heights {
     }
 
     /// A ring takes the table's rows if it must. `None` if even those are too few.
-    fn with_ring(screen: Rect, columns: u16, needs: &Needs, panes: &Panes) -> Option<Heights> {
-        let needs = Needs { lanes: ring_height(needs.nodes) - LAB_CARD_ROWS, ..*needs };
+    fn with_ring(screen: Rect, columns: u16, needs: &RowNeeds, panes: &Panes) -> Option<Heights> {
+        let needs = RowNeeds { lane_rows: ring_height(needs.node_count) - LAB_CARD_ROWS, ..*needs };
         let frame = if has_frames(screen) { FRAME_ROWS } else { 0 };
         let mut choices = [needs.table, TableRows::NONE]
             .into_iter()
             .map(|table| Heights::with_cards(LAB_CARD_ROWS, table, screen, &needs, panes, None));
         choices.find(|rows| {
             let area = Area { columns, rows: rows.cluster - frame, ..Area::default() };
-            lab_card_areas(area, needs.nodes, USUAL_CAPTION).is_some()
+            lab_card_areas(area, needs.node_count, USUAL_CAPTION_WIDTH).is_some()
         })
     }
 
@@ -189,7 +189,7 @@ impl Heights {
         card_rows: u16,
         table: TableRows,
         screen: Rect,
-        needs: &Needs,
+        needs: &RowNeeds,
         panes: &Panes,
         below_tracker: Option<u16>,
     ) -> Heights {
@@ -206,14 +206,14 @@ impl Heights {
         let cards = 1 + free.take_all_or_none(card_rows - 1);
         // A row that holds the cards in place comes from the timeline rather than from the messages.
         let below_tracker = below_tracker.map(|rows| free.take(rows));
-        let lacking = needs.lanes.saturating_sub(messages).min(below_tracker.unwrap_or(0));
+        let lacking = needs.lane_rows.saturating_sub(messages).min(below_tracker.unwrap_or(0));
         messages += free.take(if panes.has_timeline() { lacking } else { 0 });
         let keeps_third_row = needs.has_caption || screen.height >= TALL_SCREEN;
         let borrows_third_row = needs.has_crowded_explanation && !keeps_third_row;
         rows.explanation += free.take(u16::from(keeps_third_row || borrows_third_row));
         rows.lengthen_timeline(&mut free, screen, panes);
-        rows.table += free.take_keeping(table.wanted - table.least, AMPLE_LANE_ROWS);
-        messages += free.take(needs.lanes.max(USUAL_LANE_ROWS) - messages);
+        rows.table += free.take_leaving(table.wanted - table.minimum, AMPLE_LANE_ROWS);
+        messages += free.take(needs.lane_rows.max(USUAL_LANE_ROWS) - messages);
 
         // A second tracker takes the blank row above the clients. The other blank row is above the words, unless they have
         // borrowed it.
@@ -221,7 +221,7 @@ impl Heights {
         let above_words =
             free.take(u16::from(has_bare_table && !needs.has_observations && !borrows_third_row));
         rows.table += above_words;
-        if needs.trackers > 1 {
+        if needs.tracker_rows > 1 {
             rows.tracker += below_tracker;
         } else {
             rows.gap = below_tracker;
@@ -243,7 +243,12 @@ impl Heights {
 
         rows.cluster = frame + clients + cards + messages;
         Heights {
-            lanes: LaneRows { clients, cards, margin: u16::from(frame == 0), is_shortened: false },
+            lanes: LaneRows {
+                clients,
+                cards,
+                bottom_margin: u16::from(frame == 0),
+                is_height_reduced: false,
+            },
             ..rows
         }
     }

@@ -54,7 +54,7 @@ impl LabLayout {
             self.give_way_to(window, screen);
         }
         if notice_rows > 0 {
-            self.hint = Rect { y: footer - 1, height: 1, ..screen };
+            self.hint_row = Rect { y: footer - 1, height: 1, ..screen };
         }
     }
 
@@ -62,18 +62,18 @@ impl LabLayout {
     fn rooms(&self, kind: WindowKind, all: Rect, screen: Rect, panes: &Panes) -> Vec<Rect> {
         let mut rooms = Vec::new();
         let mut widths = vec![all.width];
-        if self.panel.is_empty() {
+        if self.side_pane.is_empty() {
             rooms.push(self.right_column().intersection(all));
-        } else if self.panel.x > all.x && panes.side() == Some(Pane::Algorithm) {
+        } else if self.side_pane.x > all.x && panes.side_pane() == Some(Pane::Algorithm) {
             // The menu may be about a line of that pane.
-            widths.insert(0, self.panel.x - all.x);
+            widths.insert(0, self.side_pane.x - all.x);
         }
 
-        let below_cards = self.rows_of_cards(self.lanes.cards, screen).bottom();
+        let below_cards = self.rows_of_cards(self.lane_rows.cards, screen).bottom();
         let mut spans = vec![rows_between(below_cards, self.picture().bottom(), all)];
         // A menu is often about the table, and rather takes the rows of the cards.
         if kind == WindowKind::Menu && !self.logs.is_empty() {
-            spans.push(rows_between(self.status.bottom(), self.logs.y, all));
+            spans.push(rows_between(self.status_line.bottom(), self.logs.y, all));
         }
         spans.extend(
             [self.logs, self.explanation, all].map(|last| rows_between(below_cards, last.bottom(), all)),
@@ -112,26 +112,26 @@ impl LabLayout {
             return Rect { height: OTHER_PICTURE_ROWS, ..picture };
         }
         let frame = if has_frames(screen) { 2 } else { 0 };
-        Rect { height: frame + self.lanes.clients + card_rows, ..picture }
+        Rect { height: frame + self.lane_rows.clients + card_rows, ..picture }
     }
 
     /// Shortens or leaves out the regions that a window would cover.
     fn give_way_to(&mut self, mut window: Rect, screen: Rect) {
         let least_picture = self.rows_of_cards(1, screen).height;
         let mut regions = [
-            (&mut self.hint, u16::MAX),
+            (&mut self.hint_row, u16::MAX),
             (&mut self.explanation, u16::MAX),
             (&mut self.violation, u16::MAX),
             (&mut self.timeline, u16::MAX),
             (&mut self.logs, u16::MAX),
             (&mut self.algorithm, MIN_PANE_ROWS),
             (&mut self.inspector, MIN_PANE_ROWS),
-            (&mut self.panel, MIN_PANE_ROWS),
+            (&mut self.side_pane, MIN_PANE_ROWS),
             (&mut self.cluster, least_picture),
             (&mut self.sequence, least_picture),
             (&mut self.comparison, least_picture),
-            (&mut self.tracker, u16::MAX),
-            (&mut self.status, u16::MAX),
+            (&mut self.round_tracker, u16::MAX),
+            (&mut self.status_line, u16::MAX),
         ];
 
         // The window takes the rows of a region that would get too short. A pane at its right may just go.
@@ -152,16 +152,16 @@ impl LabLayout {
         }
 
         // A pane beside the window takes the rows that the window has cleared.
-        if !self.panel.is_empty() && self.panel.x >= window.right() {
-            self.panel.height = self.panel.height.max(window.bottom() - self.panel.y);
+        if !self.side_pane.is_empty() && self.side_pane.x >= window.right() {
+            self.side_pane.height = self.side_pane.height.max(window.bottom() - self.side_pane.y);
         }
 
-        self.window = window;
+        self.overlay_window = window;
         let map = map_inside(self.cluster, screen);
         if !self.cluster.is_empty() && map != self.map {
-            let has_whole_cards = map.height >= self.lanes.clients + self.lanes.cards;
-            let cards = if has_whole_cards { self.lanes.cards } else { 1 };
-            self.lanes = LaneRows { cards, margin: 0, is_shortened: true, ..self.lanes };
+            let has_whole_cards = map.height >= self.lane_rows.clients + self.lane_rows.cards;
+            let cards = if has_whole_cards { self.lane_rows.cards } else { 1 };
+            self.lane_rows = LaneRows { cards, bottom_margin: 0, is_height_reduced: true, ..self.lane_rows };
         }
         self.map = map;
     }

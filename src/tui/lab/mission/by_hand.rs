@@ -15,21 +15,21 @@ use crate::tui::lab::panes::{Pane, Target};
 const MAX_PHASES: usize = 20;
 
 /// What `→` does until no message can arrive, or until it would do more than let messages arrive.
-pub(super) struct Arrivals {
+pub(super) struct PhaseDeliveries {
     pub events: Vec<Event>,
     /// Whether no message can arrive after them.
-    pub are_all: bool,
+    pub leaves_none_in_flight: bool,
 }
 
-impl Arrivals {
+impl PhaseDeliveries {
     /// Presses `→` in a copy of the run, which has no recorded steps ahead.
-    pub fn after(run: &Session) -> Arrivals {
+    pub fn of_next_phase(run: &Session) -> PhaseDeliveries {
         let mut copy = run.copy_until(run.history().cursor());
         let mut events = Vec::new();
         for _ in 0..MAX_PHASES {
             let facts = copy.facts();
             if !facts.messages.iter().any(|flight| facts.can_arrive(flight)) {
-                return Arrivals { events, are_all: true };
+                return PhaseDeliveries { events, leaves_none_in_flight: true };
             }
 
             let plan = copy.plan_phase_for_screen(0, &[]);
@@ -40,7 +40,7 @@ impl Arrivals {
             }
             events.extend(phase);
         }
-        Arrivals { events, are_all: false }
+        PhaseDeliveries { events, leaves_none_in_flight: false }
     }
 }
 
@@ -70,7 +70,7 @@ impl Lab {
             }
             _ => self.menu_or_command(event, runner),
         };
-        offer.with("move", runner.move_phrase(event, self.run.session().cluster()))
+        offer.with("move", runner.move_as_instruction(event, self.run.session().cluster()))
     }
 
     /// The message or the node that must be selected for the key of a move.
@@ -94,7 +94,7 @@ impl Lab {
     /// The offer of a move that has no key of its own.
     fn menu_or_command(&self, event: &Event, runner: &Runner) -> UiText {
         let items = Menu::new(MenuKind::Network, self, runner.language).items;
-        match self.offered_item(&items) {
+        match self.menu_index_of_hinted_move(&items) {
             Some(index) => {
                 let label = runner.language.catalog().format(&items[index].label);
                 UiText::plain("mission.offer-network").with("item", label)
@@ -107,8 +107,8 @@ impl Lab {
     }
 
     /// The index of the item of the network menu that makes the offered move.
-    pub(crate) fn offered_item(&self, items: &[MenuItem]) -> Option<usize> {
-        let offered = self.run.offered_move()?;
+    pub(crate) fn menu_index_of_hinted_move(&self, items: &[MenuItem]) -> Option<usize> {
+        let offered = self.run.hinted_move()?;
         items.iter().position(|item| match &item.command {
             UiCommand::LabCommand(LabCommand::Run(command)) if *offered == Event::Heal(None) => {
                 *command == self.run.heal_command()

@@ -1,7 +1,7 @@
 //! Follows a [mission](crate::teaching::lesson::mission) in the lab: ticks off its goals, says what earns no credit,
 //! and undoes a miss.
 
-use super::{MissionStatus, Stage};
+use super::{MissionStage, MissionStatus};
 use crate::i18n::MessageCatalog;
 use crate::model::UiText;
 use crate::session::describe::join_sentences;
@@ -25,32 +25,33 @@ const MARK: u16 = 2;
 
 /// Checks the goals of the lesson's mission, if it has one, and updates what the lab shows of it. Returns whether the
 /// learner has reached another goal.
-pub fn follow(lab: &mut Lab, runner: &mut Runner, columns: u16) -> bool {
+pub fn update_status(lab: &mut Lab, runner: &mut Runner, columns: u16) -> bool {
     let Some(before) = runner.mission_progress().filter(|_| runner.is_mission()) else { return false };
 
     if before.is_before_start(lab.run.session()) {
         lab.run_command(ScriptCommand::Goto(before.start as u64));
         lab.refuse(UiText::plain("mission.at-start"));
     }
-    let (reached_before, in_order_before) = (before.reached_count(), before.reached);
-    let kept_before = before.kept_goals();
+    let (reached_before, in_order_before) = (before.reached_count(), before.goals_reached);
+    let kept_before = before.goals_kept_after_undo();
     runner.check_lent_run(lab.run.session());
 
-    let in_order = runner.mission_progress().map_or(0, |progress| progress.reached);
+    let in_order = runner.mission_progress().map_or(0, |progress| progress.goals_reached);
     let status = status(runner, lab, columns);
     let has_advanced = runner.goals_reached() > reached_before;
-    let was_open = lab.run.mode.mission().is_some_and(|earlier| earlier.stage == Stage::Open);
+    let was_open = lab.run.mode.mission().is_some_and(|earlier| earlier.stage == MissionStage::InProgress);
 
     // The lab's advice on how to end a stall may lead away from the goal.
     lab.notice.take_if(|notice| matches!(notice, Notice::Stall(_)));
 
     // The next move may have to be made at this very step, and no other notice may hide that.
-    if has_advanced || (was_open && status.stage == Stage::Missed) {
+    if has_advanced || (was_open && status.stage == MissionStage::GoalMissed) {
         lab.pause();
         lab.notice = None;
     }
-    let needs_rewind = matches!(status.stage, Stage::Missed | Stage::Ended) && runner.keeps_goals();
-    if in_order > in_order_before && (status.stage == Stage::Open || needs_rewind) {
+    let needs_rewind = matches!(status.stage, MissionStage::GoalMissed | MissionStage::OneEndingReached)
+        && runner.undo_keeps_reached_goals();
+    if in_order > in_order_before && (status.stage == MissionStage::InProgress || needs_rewind) {
         let key = match (needs_rewind, status.diverted_at) {
             (true, _) => "mission.next-rewind",
             (false, Some(_)) => "mission.next-other-ending",
@@ -60,20 +61,20 @@ pub fn follow(lab: &mut Lab, runner: &mut Runner, columns: u16) -> bool {
         lab.notice = Some(Notice::GoalReached(runner.language.catalog().fill(key, &values)));
     }
 
-    // A played move may also have returned with a reopened run, a replay or another branch.
+    // An autoplayed move may also have returned with a reopened run, a replay or another branch.
     let was_told = lab.run.mode.mission().is_some_and(|earlier| earlier.counts_played_move);
     let has_new_ending =
-        runner.mission_progress().is_some_and(|progress| progress.kept_goals() > kept_before);
-    if status.stage != Stage::Solved
+        runner.mission_progress().is_some_and(|progress| progress.goals_kept_after_undo() > kept_before);
+    if status.stage != MissionStage::Solved
         && (!was_told || has_new_ending)
-        && let Some(text) = runner.credit_notice(lab.run.session())
+        && let Some(text) = runner.no_credit_notice(lab.run.session())
     {
         match &mut lab.notice {
             Some(Notice::GoalReached(news)) if !has_new_ending => {
                 // A small screen cuts off the end, and the next goal is shown again anyway.
                 let reached = UiText::plain("mission.reached").with("number", in_order);
                 let [reached, credit] = [reached, text].map(|text| runner.language.catalog().format(&text));
-                *news = join_sentences([reached, credit, status.line.clone()].into_iter());
+                *news = join_sentences([reached, credit, status.goal_text.clone()].into_iter());
             }
             notice => *notice = Some(Notice::Hint(text)),
         }
@@ -85,25 +86,28 @@ pub fn follow(lab: &mut Lab, runner: &mut Runner, columns: u16) -> bool {
 
 fn status(runner: &Runner, lab: &Lab, columns: u16) -> MissionStatus {
     let current = runner.goal_index();
-    let goals = runner.task().expect.len();
-    let why = runner.why_missed(lab.run.facts());
+    let goals = runner.task().win_conditions.len();
+    let why = runner.why_mission_is_lost(lab.run.facts());
     let (stage, key) = if current == goals {
-        (Stage::Solved, if runner.has_played_ending() { "mission.solved-played" } else { "mission.solved" })
+        (
+            MissionStage::Solved,
+            if runner.has_autoplayed_ending() { "mission.solved-played" } else { "mission.solved" },
+        )
     } else if why.is_some() && runner.mission_progress().is_some_and(MissionProgress::is_past_ending) {
-        (Stage::Ended, "mission.ended")
+        (MissionStage::OneEndingReached, "mission.ended")
     } else if why.is_some() {
-        (Stage::Missed, "mission.missed")
+        (MissionStage::GoalMissed, "mission.missed")
     } else {
-        (Stage::Open, "mission.goal")
+        (MissionStage::InProgress, "mission.goal")
     };
 
     let cursor = lab.run.session().history().cursor();
-    let is_diverted = runner.mission_progress().is_some_and(|progress| progress.reached != current);
+    let is_diverted = runner.mission_progress().is_some_and(|progress| progress.goals_reached != current);
     let diverted_earlier = lab.run.mode.mission().and_then(|earlier| earlier.diverted_at);
     let diverted_at = is_diverted.then(|| diverted_earlier.unwrap_or(cursor));
 
     let catalog = runner.language.catalog();
-    let line = if stage == Stage::Open && diverted_at == Some(cursor) {
+    let goal_text = if stage == MissionStage::InProgress && diverted_at == Some(cursor) {
         let [.., shortest] = OTHER_ENDING;
         let fitting = fitting_form(&OTHER_ENDING, columns.saturating_sub(MARGINS), runner);
         fitting.unwrap_or_else(|| catalog.format(&about_goal(shortest, runner)))
@@ -112,11 +116,11 @@ fn status(runner: &Runner, lab: &Lab, columns: u16) -> MissionStatus {
     };
     let is_at_start = runner.mission_progress().is_some_and(|progress| progress.start == cursor);
     MissionStatus {
-        line,
+        goal_text,
         stage,
         is_at_start,
-        counts_played_move: runner.counts_played_move(lab.run.session()),
-        starts_afresh: runner.starts_afresh(lab.run.session()),
+        counts_played_move: runner.would_win_without_credit(lab.run.session()),
+        starts_afresh: runner.rewind_clears_autoplay(lab.run.session()),
         diverted_at,
         offered_move: lab.run.mode.mission().and_then(|earlier| earlier.offered_move.clone()),
     }
@@ -124,9 +128,9 @@ fn status(runner: &Runner, lab: &Lab, columns: u16) -> MissionStatus {
 
 /// After a rewind, says that the reached ending is kept, unless the lab already says that it earns no credit. The
 /// notice covers the goal, so it is left out where it cannot repeat that.
-pub(crate) fn confirm_kept_ending(runner: &Runner, lab: &mut Lab, columns: u16) {
-    let has_ending = runner.mission_progress().is_some_and(|progress| progress.kept_goals() > 0);
-    if runner.is_chained() && has_ending && !runner.has_played_ending() {
+pub(crate) fn announce_kept_ending(runner: &Runner, lab: &mut Lab, columns: u16) {
+    let has_ending = runner.mission_progress().is_some_and(|progress| progress.goals_kept_after_undo() > 0);
+    if runner.undo_reopens_goals() && has_ending && !runner.has_autoplayed_ending() {
         let text = fitting_form(&ENDING_KEPT, columns.saturating_sub(MARGINS + MARK), runner);
         lab.notice = text.map(Notice::GoalReached).or(lab.notice.take());
     }
@@ -142,12 +146,15 @@ fn fitting_form(keys: &[&'static str], room: u16, runner: &Runner) -> Option<Str
 fn about_goal(key: &'static str, runner: &Runner) -> UiText {
     UiText::plain(key)
         .with("number", runner.goal_index() + 1)
-        .with("count", runner.task().expect.len())
+        .with("count", runner.task().win_conditions.len())
         .with("text", goal_text(runner))
 }
 
 fn goal_text(runner: &Runner) -> String {
-    runner.conditions().get(runner.goal_index()).map_or_default(|(blocks, _)| with_backticks(blocks))
+    runner
+        .conditions_with_status()
+        .get(runner.goal_index())
+        .map_or_default(|(blocks, _)| with_backticks(blocks))
 }
 
 /// A text of the lesson in the notation of the lab's hints, which have their keys between backticks.
@@ -157,7 +164,7 @@ pub(super) fn with_backticks(blocks: &[Block]) -> String {
         let spans = block.spans.iter().map(|span| {
             // The lab is open already, so the key that opens it is left out.
             let key = span.text.trim_prefix("tab ");
-            if span.style.key { format!("`{key}`") } else { span.text.clone() }
+            if span.style.is_key_name { format!("`{key}`") } else { span.text.clone() }
         });
         paragraphs.push(spans.collect::<String>());
     }
@@ -171,35 +178,36 @@ pub(crate) fn play_phase(lab: &mut Lab, catalog: &MessageCatalog) {
     lab.notice.take_if(|notice| matches!(notice, Notice::Info(_) | Notice::Hint(_)));
 
     if lab.run.cache().moment == before
-        && !lab.has_refused()
-        && let Some(mission) = lab.run.mode.mission().filter(|mission| mission.stage == Stage::Open)
+        && !lab.shows_refusal()
+        && let Some(mission) =
+            lab.run.mode.mission().filter(|mission| mission.stage == MissionStage::InProgress)
     {
-        let text = catalog.fill("mission.idle", &[("text", mission.line.clone().into())]);
+        let text = catalog.fill("mission.idle", &[("text", mission.goal_text.clone().into())]);
         lab.notice = Some(Notice::GoalHint(text));
     }
 }
 
 /// Undoes the last key. From a missed goal, goes back until it is open again, unless that key accepted an offer.
 pub(crate) fn undo(lab: &mut Lab, runner: &mut Runner) {
-    let played_moves = runner.mission_progress().map_or(&[][..], |progress| &progress.played_moves);
+    let played_moves = runner.mission_progress().map_or(&[][..], |progress| &progress.autoplayed_moves);
     let was_played = lab.run.last_intervention().is_some_and(|moment| played_moves.contains(&moment));
-    if was_played || runner.why_missed(lab.run.facts()).is_none() {
+    if was_played || runner.why_mission_is_lost(lab.run.facts()).is_none() {
         return lab.undo();
     }
 
-    while runner.why_missed(lab.run.facts()).is_some() && lab.run.has_key_to_undo() {
+    while runner.why_mission_is_lost(lab.run.facts()).is_some() && lab.run.has_key_to_undo() {
         lab.undo();
         // The key may have changed the branch, and with it the past of the goal.
-        if runner.is_chained() {
+        if runner.undo_reopens_goals() {
             runner.check_lent_run(lab.run.session());
         }
     }
 
     // The mistake was made before the lab was opened.
     if let Some(progress) =
-        runner.mission_progress().filter(|progress| progress.miss(lab.run.facts()).is_some())
+        runner.mission_progress().filter(|progress| progress.met_losing_condition(lab.run.facts()).is_some())
     {
-        lab.branch_off_at(progress.last_chance(lab.run.session()));
+        lab.branch_off_at(progress.last_winnable_moment(lab.run.session()));
     }
 
     // The goal is open again, and a notice would describe only one of the keys.

@@ -4,7 +4,7 @@
 //! item holds the command that choosing it performs. A menu with a filter shows only the items that match what is
 //! typed.
 
-use super::links::Links;
+use super::links::LinkMatrix;
 use crate::catalog::{PROTOCOLS, ProtocolEntry};
 use crate::i18n::{Language, MessageCatalog};
 use crate::model::UiText;
@@ -75,16 +75,16 @@ fn items_of(kind: MenuKind, lab: &Lab) -> Vec<MenuItem> {
         MenuKind::NewRun => items::new_runs(lab),
         MenuKind::Options => items::options(lab),
         MenuKind::Network => network::items(lab),
-        MenuKind::BreakRule => bugs::featured(lab),
+        MenuKind::FeaturedBugs => bugs::featured(lab),
         MenuKind::FindBug => bugs::all(lab),
         MenuKind::LineBugs => bugs::of_selected_line(lab),
-        MenuKind::Leader => items::leaders(lab),
+        MenuKind::LeaderToName => items::leader_choices(lab),
         MenuKind::Compare => comparisons::items(lab),
         MenuKind::CompareBug => comparisons::bugs(lab),
         MenuKind::Why => questions::offered(lab),
         MenuKind::FindQuestion => questions::all(lab),
         MenuKind::Protocol => items::protocols(),
-        MenuKind::Size => items::sizes(lab),
+        MenuKind::ClusterSize => items::cluster_sizes(lab),
     }
 }
 
@@ -101,9 +101,9 @@ fn assign_digits(items: &mut [MenuItem]) {
 fn preselected(kind: MenuKind, items: &[MenuItem], lab: &Lab) -> Option<usize> {
     match kind {
         MenuKind::Compare => items.iter().position(|item| item.checked),
-        MenuKind::BreakRule => bugs::next_featured(lab),
-        MenuKind::Network => lab.offered_item(items),
-        MenuKind::Size => Some(lab.run.facts().nodes.len() - 1),
+        MenuKind::FeaturedBugs => bugs::next_featured_index(lab),
+        MenuKind::Network => lab.menu_index_of_hinted_move(items),
+        MenuKind::ClusterSize => Some(lab.run.facts().nodes.len() - 1),
         MenuKind::Protocol => {
             PROTOCOLS.iter().position(|entry| entry.profile.name == items::other_protocol(lab))
         }
@@ -113,9 +113,9 @@ fn preselected(kind: MenuKind, items: &[MenuItem], lab: &Lab) -> Option<usize> {
 
 /// What a key does in the link matrix, as a command that opens the matrix first.
 fn matrix_binding(lab: &Lab, code: KeyCode) -> Option<Binding> {
-    let (label, command) = Links::new(lab.selection.node.index()).binding(lab, code)?;
+    let (label, command) = LinkMatrix::new(lab.selection.node.index()).binding(lab, code)?;
     let UiCommand::LabCommand(action) = command else { return None };
-    Some((label, UiCommand::LabCommand(LabCommand::InMatrix(Box::new(action)))))
+    Some((label, UiCommand::LabCommand(LabCommand::InLinkMatrix(Box::new(action)))))
 }
 
 /// An open menu.
@@ -128,7 +128,7 @@ pub struct Menu {
     /// An index into the visible items.
     pub selected: usize,
     /// What is searched for, if the menu has a filter.
-    pub input: Option<TextInput>,
+    pub filter_input: Option<TextInput>,
     /// The items that match what was typed, the best match first.
     matching_items: Vec<MenuItem>,
     index: ItemIndex,
@@ -150,7 +150,7 @@ impl Menu {
         }
         let main_items = items.len();
         if kind == MenuKind::Palette {
-            items.extend(palette::other_items(lab));
+            items.extend(palette::search_only_items(lab));
         }
 
         let has_filter = matches!(
@@ -168,10 +168,10 @@ impl Menu {
             selected: preselected(kind, &items, lab).unwrap_or(0),
             items,
             main_items,
-            input: if has_filter { Some(TextInput::default()) } else { None },
+            filter_input: if has_filter { Some(TextInput::default()) } else { None },
             matching_items: Vec::new(),
             index: ItemIndex::with_names(lab.run.session().names()),
-            tabs: lab.bug_tabs.clone(),
+            tabs: lab.bug_menu_protocols.clone(),
             parent: None,
             lesson_language: if offers_lessons { Some(language) } else { None },
         };
@@ -187,26 +187,26 @@ impl Menu {
             MenuKind::NewRun => "menu.new-run",
             MenuKind::Options => "menu.options",
             MenuKind::Network => "network.title",
-            MenuKind::BreakRule => "algorithm.menu-break",
+            MenuKind::FeaturedBugs => "algorithm.menu-break",
             MenuKind::FindBug | MenuKind::CompareBug => "algorithm.menu-find",
             MenuKind::LineBugs => "algorithm.menu-line",
-            MenuKind::Leader => "menu.leaders",
+            MenuKind::LeaderToName => "menu.leaders",
             MenuKind::Compare => "menu.beside",
             MenuKind::Why | MenuKind::FindQuestion => "menu.why",
             MenuKind::Protocol => "menu.protocols",
-            MenuKind::Size => "menu.sizes",
+            MenuKind::ClusterSize => "menu.sizes",
         }
     }
 
     /// All items, or those that match what was typed, the best match first.
     pub fn visible_items(&self) -> Vec<&MenuItem> {
-        let items = if self.input.is_some() { &self.matching_items } else { &self.items };
+        let items = if self.filter_input.is_some() { &self.matching_items } else { &self.items };
         items.iter().collect()
     }
 
     /// Searches again after the typed text has changed.
     fn apply_filter(&mut self) {
-        let Some(input) = &self.input else { return };
+        let Some(input) = &self.filter_input else { return };
         self.matching_items = ranking::matching(
             &self.items,
             self.main_items,
@@ -219,8 +219,8 @@ impl Menu {
 
     /// Replaces the typed text, if the menu has a filter.
     pub fn set_input(&mut self, input: TextInput) {
-        if self.input.is_some() {
-            self.input = Some(input);
+        if self.filter_input.is_some() {
+            self.filter_input = Some(input);
             self.apply_filter();
         }
     }
@@ -238,23 +238,23 @@ impl Menu {
     }
 
     pub fn binding(&self, lab: &Lab, code: KeyCode) -> Option<Binding> {
-        if self.kind == MenuKind::BreakRule
+        if self.kind == MenuKind::FeaturedBugs
             && let Some(binding) = self.featured_binding(lab, code)
         {
             return Some(binding);
         }
         match code {
-            KeyCode::Char(key @ ('0'..='9' | '/' | 'v')) if self.input.is_none() => {
+            KeyCode::Char(key @ ('0'..='9' | '/' | 'v')) if self.filter_input.is_none() => {
                 let index = self.items.iter().position(|item| item.key.chars().eq([key]))?;
-                bind("keys.pick", UiCommand::Choose(index))
+                bind("keys.pick", UiCommand::OpenIndex(index))
             }
             KeyCode::Char('a' | 'o' | 'g' | 'h' | 'x') if self.kind == MenuKind::Network => {
                 matrix_binding(lab, code)
             }
-            KeyCode::Char('q') if self.input.is_none() => bind("keys.close", UiCommand::Close),
+            KeyCode::Char('q') if self.filter_input.is_none() => bind("keys.close", UiCommand::Close),
             KeyCode::Enter => {
                 let injects_bug = matches!(self.kind, MenuKind::FindBug | MenuKind::LineBugs);
-                bind(if injects_bug { "keys.break-it" } else { "keys.confirm" }, UiCommand::Open)
+                bind(if injects_bug { "keys.break-it" } else { "keys.confirm" }, UiCommand::OpenSelected)
             }
             _ => list::binding(code),
         }
@@ -262,7 +262,7 @@ impl Menu {
 
     /// Types into the palette; false if the key does something else.
     pub fn handle_typing(&mut self, key: KeyEvent) -> bool {
-        let Some(input) = &mut self.input else { return false };
+        let Some(input) = &mut self.filter_input else { return false };
         let earlier = input.text();
         let is_typed = input.handle_filter_key(key);
         if input.text() != earlier {
@@ -272,7 +272,7 @@ impl Menu {
     }
 
     pub fn paste(&mut self, text: &str) {
-        if let Some(input) = &mut self.input {
+        if let Some(input) = &mut self.filter_input {
             input.insert(text);
             self.apply_filter();
         }
@@ -281,7 +281,7 @@ impl Menu {
     /// Moves the selection, or returns the command of the item that is opened.
     pub fn choose(&mut self, command: &UiCommand) -> Option<UiCommand> {
         match *command {
-            UiCommand::Choose(index) if index < self.visible_items().len() => {
+            UiCommand::OpenIndex(index) if index < self.visible_items().len() => {
                 self.selected = index;
                 self.command_of(index)
             }
@@ -289,7 +289,7 @@ impl Menu {
                 *self = *self.parent.take()?;
                 None
             }
-            UiCommand::Open => self.command_of(self.selected),
+            UiCommand::OpenSelected => self.command_of(self.selected),
             UiCommand::SelectIndex(index) if index < self.visible_items().len() => {
                 self.selected = index;
                 None
@@ -309,10 +309,10 @@ impl Menu {
 
     /// The menu on a touch screen, where one tap opens an item.
     pub fn touch_panel(&self, lab: &Lab, catalog: &MessageCatalog) -> Panel {
-        if self.kind == MenuKind::BreakRule {
+        if self.kind == MenuKind::FeaturedBugs {
             return self.featured_touch_panel(lab, catalog);
         }
-        let input = self.input.as_ref().map(TextInput::text);
+        let input = self.filter_input.as_ref().map(TextInput::text);
         let mut panel = Panel { title: catalog.get(self.title()).into(), input, ..Panel::default() };
         let shown = self.visible_items();
         if shown.is_empty() {
@@ -320,7 +320,7 @@ impl Menu {
         }
 
         for (index, item) in shown.into_iter().enumerate() {
-            let commands = if item.disabled { None } else { Some(UiCommand::Choose(index)) };
+            let commands = if item.disabled { None } else { Some(UiCommand::OpenIndex(index)) };
             panel.add([Item {
                 mark: if item.checked { "●" } else { "" },
                 note: join(item.description.iter().map(|about| catalog.format(about)), " "),

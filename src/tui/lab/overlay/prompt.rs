@@ -13,10 +13,10 @@ use crate::session::{Session, describe};
 use crate::tui::action::UiCommand;
 use crate::tui::lab::Lab;
 use crate::tui::lab::run::requests::Recipient;
-use crate::tui::list::{jump_of, step_wrapping};
+use crate::tui::list::{page_jump_delta, step_wrapping};
 use crate::tui::terminal::{KeyCode, KeyEvent};
 use crate::tui::widgets::input::TextInput;
-use crate::tui::widgets::touch::{Item, Look, Panel, Picture, capitalized};
+use crate::tui::widgets::touch::{Item, Look, Panel, PictureSize, capitalized};
 
 mod draw;
 
@@ -39,11 +39,11 @@ pub struct Prompt {
     /// Whether the last key was `→` on the suggested request. Another one sends it.
     is_suggestion_accepted: bool,
     /// The answer to the last key or paste. It stands above the prompt until the next key.
-    pub(crate) remark: Option<UiText>,
+    pub(crate) feedback: Option<UiText>,
 }
 
 /// What a prompt has made of a key.
-pub(crate) enum Typed {
+pub(crate) enum KeyOutcome {
     Edited,
     /// The whole text, which is to be run.
     Submitted(String),
@@ -66,7 +66,7 @@ struct RequestRoute {
 impl RequestRoute {
     /// The node that gets the request.
     fn node(self) -> NodeId {
-        match self.offered.unable {
+        match self.offered.selected_but_unable {
             Some(selected) if self.prefers_selected => selected,
             _ => self.offered.node,
         }
@@ -74,7 +74,7 @@ impl RequestRoute {
 
     /// The node that the user can choose instead.
     fn alternative(self) -> Option<NodeId> {
-        let selected = self.offered.unable?;
+        let selected = self.offered.selected_but_unable?;
         if !self.is_selected_up || selected == self.offered.node {
             return None;
         }
@@ -83,7 +83,7 @@ impl RequestRoute {
 
     /// Why the request does not simply go to the selected node.
     fn note(self) -> Option<UiText> {
-        let selected = self.offered.unable?;
+        let selected = self.offered.selected_but_unable?;
         let key = if !self.is_selected_up {
             "prompt.node-down"
         } else if self.node() == selected {
@@ -101,7 +101,7 @@ impl Prompt {
         let is_whole_line = prefix == ":" || prefix == "/";
         let mut prompt = Prompt {
             prefix,
-            input: if is_whole_line { TextInput::new(text) } else { TextInput::placeholder(text) },
+            input: if is_whole_line { TextInput::new(text) } else { TextInput::with_placeholder(text) },
             pasted: Vec::new(),
             history_index: history_len,
             completion: Completion::default(),
@@ -109,28 +109,28 @@ impl Prompt {
             error: None,
             request: None,
             is_suggestion_accepted: false,
-            remark: None,
+            feedback: None,
         };
         prompt.complete(session);
         prompt
     }
 
     /// Creates the prompt for a client's request.
-    pub fn request(lab: &Lab) -> Prompt {
+    pub fn for_client_request(lab: &Lab) -> Prompt {
         let route = RequestRoute {
-            offered: lab.run.recipient(lab.selection.node),
+            offered: lab.run.request_recipient(lab.selection.node),
             is_selected_up: lab.selection.is_node_up(&lab.run),
             // The goals of a mission depend on which node is asked.
             prefers_selected: lab.run.mode.mission().is_some()
                 && lab.selection.has_just_selected_node(&lab.run)
                 && lab.selection.is_node_up(&lab.run),
-            rejection: lab.selection.rejection_key(&lab.run),
+            rejection: lab.selection.request_rejection_key(&lab.run),
         };
         // Earlier commands cannot be recalled here.
         let history_len = 0;
         let prompt = Prompt::new(
             request_prefix(route.node(), lab.run.session()),
-            &lab.run.next_value(),
+            &lab.run.next_unused_value(),
             history_len,
             lab.run.session(),
         );
@@ -148,14 +148,14 @@ impl Prompt {
     }
 
     /// What to say after sending, if the request goes to another node than the selected one.
-    pub(crate) fn redirection(&self) -> Option<UiText> {
+    pub(crate) fn redirection_notice(&self) -> Option<UiText> {
         let route = self.request?;
-        let selected = route.offered.unable.filter(|selected| *selected != route.node())?;
+        let selected = route.offered.selected_but_unable.filter(|selected| *selected != route.node())?;
         Some(UiText::plain("prompt.redirected").with("node", selected).with("other", route.node()))
     }
 
     fn note(&self) -> Option<UiText> {
-        self.remark.clone().or_else(|| self.request?.note())
+        self.feedback.clone().or_else(|| self.request?.note())
     }
 
     fn alternative(&self) -> Option<NodeId> {
@@ -205,24 +205,24 @@ impl Prompt {
         self.selected = if text.is_empty() && self.offers_ready_searches() { Some(0) } else { None };
     }
 
-    pub(crate) fn handle_key(&mut self, key: KeyEvent, history: &[String], session: &Session) -> Typed {
+    pub(crate) fn handle_key(&mut self, key: KeyEvent, history: &[String], session: &Session) -> KeyOutcome {
         self.error = None;
-        self.remark = None;
+        self.feedback = None;
         let accepts_suggestion =
             key.code == KeyCode::Right && self.request.is_some() && self.input.is_placeholder();
         let was_accepted = std::mem::replace(&mut self.is_suggestion_accepted, accepts_suggestion);
-        if let Some(by) = jump_of(key.code).filter(|_| self.offers_ready_searches()) {
+        if let Some(by) = page_jump_delta(key.code).filter(|_| self.offers_ready_searches()) {
             let index = step_wrapping(self.selected.unwrap_or(0), by, self.completion.suggestions.len());
             self.apply_suggestion(index, session);
-            return Typed::Edited;
+            return KeyOutcome::Edited;
         }
 
         match key.code {
-            KeyCode::Right if was_accepted => return Typed::Submitted(self.take_text(session)),
-            KeyCode::Enter => return Typed::Submitted(self.take_text(session)),
+            KeyCode::Right if was_accepted => return KeyOutcome::Submitted(self.take_text(session)),
+            KeyCode::Enter => return KeyOutcome::Submitted(self.take_text(session)),
             KeyCode::Tab | KeyCode::BackTab if self.alternative().is_some() => self.switch_recipient(session),
             KeyCode::Tab | KeyCode::BackTab if self.completion.suggestions.is_empty() => {
-                return Typed::Ignored;
+                return KeyOutcome::Ignored;
             }
             // In an empty search, the first suggestion is selected but not yet inserted.
             KeyCode::Tab if self.is_search() && self.input.text().is_empty() => {
@@ -238,18 +238,18 @@ impl Prompt {
             KeyCode::Down if self.is_command() && self.history_index < history.len() => {
                 self.recall(self.history_index + 1, history, session);
             }
-            _ if TextInput::takes(key) => {
+            _ if TextInput::handles_key(key) => {
                 self.input.handle_key(key);
                 self.complete(session);
             }
-            _ => return Typed::Ignored,
+            _ => return KeyOutcome::Ignored,
         }
-        Typed::Edited
+        KeyOutcome::Edited
     }
 
     /// The key that `ctrl-n` or `ctrl-p` stands for. As in vim, they move in the suggestions for a command, except that
     /// `ctrl-p` first leads into the history.
-    pub(crate) fn key_for_step(&self, by: isize, history_len: usize) -> KeyCode {
+    pub(crate) fn key_for_ctrl_n_or_p(&self, by: isize, history_len: usize) -> KeyCode {
         let is_in_history = self.history_index < history_len || (by < 0 && self.selected.is_none());
         let is_in_suggestions = self.request.is_some() || (self.is_command() && !is_in_history);
         match (is_in_suggestions, by < 0) {
@@ -261,7 +261,7 @@ impl Prompt {
     }
 
     /// Selects a suggestion. Returns whether that submits the prompt, because it is complete or was selected already.
-    pub fn choose(&mut self, index: usize, session: &Session) -> bool {
+    pub fn choose_suggestion(&mut self, index: usize, session: &Session) -> bool {
         let is_ready =
             self.completion.suggestions.get(index).is_some_and(|suggestion| suggestion.is_complete_query);
         let was_selected = self.selected == Some(index);
@@ -277,7 +277,7 @@ impl Prompt {
     /// a partial command is a single line.
     pub fn paste(&mut self, text: &str, session: &Session) {
         self.is_suggestion_accepted = false;
-        self.remark = None;
+        self.feedback = None;
         let mut lines = text.split(['\r', '\n']);
 
         if self.is_search() {
@@ -293,7 +293,7 @@ impl Prompt {
         } else {
             let mut lines = lines.filter(|line| !line.trim().is_empty());
             self.input.insert(lines.next().unwrap_or_default());
-            self.remark = lines.next().map(|_| UiText::plain("prompt.first-line"));
+            self.feedback = lines.next().map(|_| UiText::plain("prompt.first-line"));
         }
         self.complete(session);
     }
@@ -404,7 +404,7 @@ impl Prompt {
                 if self.is_command() { capitalized(catalog.get("keys.line")) } else { self.prefix.clone() };
             "browser.run"
         };
-        panel.controls = vec![vec![Item::main(catalog.get(submit_label), [UiCommand::Open])]];
+        panel.controls = vec![vec![Item::main_button(catalog.get(submit_label), [UiCommand::OpenSelected])]];
 
         if let Some(error) = &self.error {
             panel.add([Item::text(Look::Wrong, describe::diagnostic(error, catalog))]);
@@ -450,7 +450,7 @@ impl SuggestionText {
 /// Says on a touch screen where a request goes, and offers the other node.
 fn add_request_route(panel: &mut Panel, route: RequestRoute, catalog: &MessageCatalog) {
     panel.title = catalog.fill("browser.request", &[("node", route.node().into())]);
-    panel.picture = Picture::Half;
+    panel.picture = PictureSize::Half;
 
     if let Some(note) = route.note() {
         panel.add([Item::text(Look::Warning, catalog.format(&note))]);

@@ -34,18 +34,18 @@ impl AlgorithmPane {
     }
 
     /// The pseudocode of the protocol, with the lines that the explained step has executed.
-    pub fn listing<'a>(&'a self, run: &'a LabRun) -> Listing<'a> {
+    pub fn listing<'a>(&'a self, run: &'a LabRun) -> CodeListing<'a> {
         let profile = run.facts().profile;
         let config = &run.facts().config;
         let code = Pseudocode::of(profile);
         let trace = run.explained_step().map(|step| code.trace(step, profile, config));
-        Listing { pane: self, facts: run.facts(), code, trace: trace.unwrap_or_default() }
+        CodeListing { pane: self, facts: run.facts(), code, trace: trace.unwrap_or_default() }
     }
 }
 
 /// The pseudocode as it is shown at the current step.
 #[derive(Debug)]
-pub struct Listing<'a> {
+pub struct CodeListing<'a> {
     pane: &'a AlgorithmPane,
     facts: &'a Facts,
     pub code: &'static Pseudocode,
@@ -53,7 +53,7 @@ pub struct Listing<'a> {
     pub trace: StepTrace,
 }
 
-impl Listing<'_> {
+impl CodeListing<'_> {
     /// The visible rows, from the top.
     pub fn rows(&self) -> Vec<CodeRow> {
         let mut rows = Vec::new();
@@ -62,13 +62,13 @@ impl Listing<'_> {
                 continue;
             }
             rows.push(CodeRow::Handler(handler));
-            if self.is_open(handler) {
+            if self.is_unfolded(handler) {
                 rows.extend(self.line_ids(handler).filter(|id| self.shows_line(*id)).map(CodeRow::Line));
             }
         }
 
         if self.has_extensions() {
-            rows.push(CodeRow::Extensions);
+            rows.push(CodeRow::ExtensionsToggle);
         }
         rows
     }
@@ -77,8 +77,8 @@ impl Listing<'_> {
     fn has_extensions(&self) -> bool {
         let profile = self.facts.profile;
         let config = &self.facts.config;
-        self.code.handlers.iter().any(|handler| !handler.is_usual(profile, config))
-            || self.code.lines().any(|(_, line)| !line.is_usual(profile, config))
+        self.code.handlers.iter().any(|handler| !handler.applies_to_config(profile, config))
+            || self.code.lines().any(|(_, line)| !line.applies_to_config(profile, config))
     }
 
     /// The row that the user has selected, or else the handler of the explained step.
@@ -89,7 +89,8 @@ impl Listing<'_> {
     /// The handler of the explained step, or else one that the step has run, or else the first one that is listed.
     fn default_handler(&self) -> Option<usize> {
         let count = self.code.handlers.len();
-        let active = self.trace.handler.or_else(|| (0..count).find(|handler| self.trace.includes(*handler)));
+        let active =
+            self.trace.handler_index.or_else(|| (0..count).find(|handler| self.trace.ran_handler(*handler)));
         active.or_else(|| (0..count).find(|handler| self.shows_handler(*handler)))
     }
 
@@ -103,55 +104,55 @@ impl Listing<'_> {
     }
 
     /// Whether a handler's lines are listed. Those of the explained step are, and those with an injected bug.
-    pub fn is_open(&self, handler: usize) -> bool {
+    pub fn is_unfolded(&self, handler: usize) -> bool {
         match self.pane.toggled.get(&handler) {
             Some(&is_open) => is_open,
-            None => self.trace.includes(handler) || self.has_injected(handler),
+            None => self.trace.ran_handler(handler) || self.has_injected(handler),
         }
     }
 
     /// Whether a bug can change one of the lines that a handler lists when it is open.
-    pub fn is_changeable(&self, handler: usize) -> bool {
-        self.line_ids(handler).any(|id| self.shows_line(id) && !self.line(id).changes.is_empty())
+    pub fn has_injectable_bug(&self, handler: usize) -> bool {
+        self.line_ids(handler).any(|id| self.shows_line(id) && !self.line(id).bug_changes.is_empty())
     }
 
     /// The injected bugs that change a line.
-    pub fn injected(&self, id: LineId) -> impl Iterator<Item = &'static InjectedBug> {
+    pub fn injected_bugs_of(&self, id: LineId) -> impl Iterator<Item = &'static InjectedBug> {
         let line = self.line(id);
-        self.facts.injected_bugs.iter().copied().filter(|bug| line.change(bug.name).is_some())
+        self.facts.injected_bugs.iter().copied().filter(|bug| line.change_by_bug(bug.name).is_some())
     }
 
     /// Whether an injected bug changes a line of a handler.
     fn has_injected(&self, handler: usize) -> bool {
-        self.line_ids(handler).any(|id| self.injected(id).next().is_some())
+        self.line_ids(handler).any(|id| self.injected_bugs_of(id).next().is_some())
     }
 
     /// Whether a handler is listed. An unusual one is left out unless something draws attention to it.
     fn shows_handler(&self, index: usize) -> bool {
-        let Listing { pane, facts, .. } = self;
+        let CodeListing { pane, facts, .. } = self;
         pane.shows_all
-            || self.code.handlers[index].is_usual(facts.profile, &facts.config)
-            || self.trace.includes(index)
+            || self.code.handlers[index].applies_to_config(facts.profile, &facts.config)
+            || self.trace.ran_handler(index)
             || self.has_injected(index)
             || pane.selected.and_then(CodeRow::handler) == Some(index)
     }
 
     /// Whether a line is listed when its handler is open.
     fn shows_line(&self, id: LineId) -> bool {
-        let Listing { pane, facts, .. } = self;
+        let CodeListing { pane, facts, .. } = self;
         pane.shows_all
-            || self.line(id).is_usual(facts.profile, &facts.config)
-            || self.trace.marks.iter().any(|mark| mark.line == id)
-            || self.injected(id).next().is_some()
+            || self.line(id).applies_to_config(facts.profile, &facts.config)
+            || self.trace.executed_lines.iter().any(|mark| mark.line == id)
+            || self.injected_bugs_of(id).next().is_some()
             || pane.selected == Some(CodeRow::Line(id))
     }
 
     /// The lines that can be changed, in the handlers that are listed.
-    pub fn changeable_lines(&self) -> Vec<LineId> {
+    pub fn lines_with_injectable_bugs(&self) -> Vec<LineId> {
         let mut changeable = Vec::new();
         for (id, line) in self.code.lines() {
             let (handler, _) = id;
-            if !line.changes.is_empty() && self.shows_handler(handler) && self.shows_line(id) {
+            if !line.bug_changes.is_empty() && self.shows_handler(handler) && self.shows_line(id) {
                 changeable.push(id);
             }
         }
@@ -159,20 +160,20 @@ impl Listing<'_> {
     }
 
     /// What `enter` does on a row, and its label.
-    pub fn action(&self, row: CodeRow) -> Result<(&'static str, LabCommand), UiText> {
+    pub fn enter_action(&self, row: CodeRow) -> Result<(&'static str, LabCommand), UiText> {
         match row {
             CodeRow::Handler(index) => {
-                let label = if self.is_open(index) { "algorithm.fold" } else { "algorithm.open" };
-                Ok((label, LabCommand::Algorithm(AlgorithmCommand::Toggle(index))))
+                let label = if self.is_unfolded(index) { "algorithm.fold" } else { "algorithm.open" };
+                Ok((label, LabCommand::Algorithm(AlgorithmCommand::ToggleFold { handler: index })))
             }
-            CodeRow::Extensions => {
+            CodeRow::ExtensionsToggle => {
                 let label = if self.pane.shows_all { "algorithm.hide" } else { "algorithm.show" };
-                Ok((label, LabCommand::Algorithm(AlgorithmCommand::Extensions)))
+                Ok((label, LabCommand::Algorithm(AlgorithmCommand::ToggleExtensions)))
             }
             CodeRow::Line(id) => {
-                if let Some(bug) = self.injected(id).next() {
+                if let Some(bug) = self.injected_bugs_of(id).next() {
                     Ok(("algorithm.undo", LabCommand::Run(Event::FixBug(bug).into())))
-                } else if self.line(id).changes.is_empty() {
+                } else if self.line(id).bug_changes.is_empty() {
                     Err(UiText::plain("algorithm.fixed-line"))
                 } else {
                     Ok(("algorithm.change", LabCommand::Menu(MenuKind::LineBugs)))
@@ -182,13 +183,13 @@ impl Listing<'_> {
     }
 
     /// What `enter` does on the selected row, and its label.
-    pub fn selected_action(&self) -> Result<(&'static str, LabCommand), UiText> {
-        self.action(self.selected().ok_or_else(|| UiText::plain("algorithm.no-pseudocode"))?)
+    pub fn selected_enter_action(&self) -> Result<(&'static str, LabCommand), UiText> {
+        self.enter_action(self.selected().ok_or_else(|| UiText::plain("algorithm.no-pseudocode"))?)
     }
 
     /// The bugs that can change the selected line.
     pub fn bugs_of_selected_line(&self) -> Vec<&'static InjectedBug> {
         let Some(CodeRow::Line(id)) = self.selected() else { return Vec::new() };
-        self.line(id).changes.iter().filter_map(|change| self.facts.profile.bug(&change.bug)).collect()
+        self.line(id).bug_changes.iter().filter_map(|change| self.facts.profile.bug(&change.bug)).collect()
     }
 }

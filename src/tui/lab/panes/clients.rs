@@ -14,7 +14,7 @@ use ratatui::text::Line;
 pub(crate) mod above_cards;
 
 /// What the client knows. An answer that is wrong, or names another value, does not look like a success.
-pub(crate) fn knowledge(request: &AttemptRow, cx: PaneContext<'_>) -> (String, Style) {
+pub(crate) fn client_status_text(request: &AttemptRow, cx: PaneContext<'_>) -> (String, Style) {
     let theme = cx.theme;
     let text = request.client_knowledge(cx.catalog);
     match request.attempt.status {

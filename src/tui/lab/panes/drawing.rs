@@ -24,20 +24,20 @@ pub struct PaneContext<'a> {
 }
 
 /// Splits a text into spans. A word in backticks is a key.
-pub(crate) fn with_keys(text: &str, style: Style, theme: Theme) -> Vec<(String, Style)> {
+pub(crate) fn spans_with_styled_keys(text: &str, style: Style, theme: Theme) -> Vec<(String, Style)> {
     let to_span =
         |(part, is_key)| (theme.spell_arrows(part).into_owned(), if is_key { theme.key } else { style });
     split_at_keys(text).map(to_span).collect()
 }
 
 /// Records a pane for scrolling.
-pub(crate) fn record_pane(painter: &mut Painter<'_>, area: Rect, pane: Pane, max_scroll: usize) {
+pub(crate) fn register_scrollable_pane(painter: &mut Painter<'_>, area: Rect, pane: Pane, max_scroll: usize) {
     painter.hit_map.panes.push(ShownPane { pane, area: to_area(area), max_scroll });
 }
 
 /// Records what a click selects.
-pub(crate) fn record_click(painter: &mut Painter<'_>, area: Rect, pane: Pane, target: Option<Target>) {
-    painter.click(area, Some(UiCommand::LabCommand(LabCommand::Select(pane, target))));
+pub(crate) fn register_click(painter: &mut Painter<'_>, area: Rect, pane: Pane, target: Option<Target>) {
+    painter.register_click(area, Some(UiCommand::LabCommand(LabCommand::Select(pane, target))));
 }
 
 /// Draws the rows that fit, from the scrolled position on. Returns how far the pane can be scrolled.
@@ -59,7 +59,7 @@ pub(crate) fn draw_scrolled(
     for ((target, line), row) in rows.iter().skip(first).zip(area.rows()) {
         painter.lines(row, [line]);
         if target.is_some() {
-            record_click(painter, row, pane, *target);
+            register_click(painter, row, pane, *target);
         }
     }
     painter.scroll_marks(area, first > 0, first < max_scroll);

@@ -19,20 +19,20 @@ pub(crate) fn move_selection(
     // From a node, the inspector first returns to the message that is marked.
     let was_on_node = selection.node_selected_at.take().is_some();
     let by = if was_on_node && panes.has_inspector() { 0 } else { by };
-    let mut requests = vec![PaneRequest::ScrollTo(Pane::Inspector, 0)];
+    let mut requests = vec![PaneRequest::ScrollTo { pane: Pane::Inspector, offset: 0 }];
 
     // A duplicated message is listed twice, and the selection could never pass its second copy.
     let mut listed = BTreeSet::new();
     let mut pending = run.events_by_row();
     pending.retain(|target| if let Target::Message(id) = target { listed.insert(*id) } else { true });
 
-    let current = selection.current_event(run);
+    let current = selection.selected_or_next_event(run);
     let index = pending.iter().position(|target| Some(*target) == current).unwrap_or(0);
     let next = pending.get(step_wrapping(index, by, pending.len())).copied();
     if by != 0 && next == selection.event {
         requests.push(PaneRequest::Refuse("notice.nothing-to-select".into()));
     }
     selection.event = next;
-    selection.previews_node = false;
+    selection.previews_node_crash = false;
     requests
 }

@@ -5,11 +5,11 @@ use super::{Pane, Panes};
 use crate::tui::widgets::paint::TextRows;
 
 /// The name of the run in both commands.
-pub(crate) const GIVEN: &str = "given";
+pub(crate) const GIVEN_RUN_NAME: &str = "given";
 
 /// Whether the pane with the script is open.
 pub(crate) fn is_open(panes: &Panes) -> bool {
-    panes.side() == Some(Pane::Printed) && panes.printed() == GIVEN
+    panes.side_pane() == Some(Pane::Printed) && panes.printed_view() == GIVEN_RUN_NAME
 }
 
 /// The comments of the script, which tell its story, and then the whole script.

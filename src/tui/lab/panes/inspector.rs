@@ -10,7 +10,7 @@ pub(crate) mod view;
 
 pub(crate) use view::text::lines as inspection_lines;
 
-pub use crate::explain::inspect::{Inspection, Mark, MessageReport, NodeReport};
+pub use crate::explain::inspect::{CheckResult, Inspection, MessageReport, NodeReport};
 
 /// The state of the inspector. [`Panes`](crate::tui::lab::panes::Panes) says whether it is open.
 #[derive(Debug, Default)]
@@ -30,13 +30,13 @@ struct Cached {
 
 impl Inspector {
     /// From now on, shows only the fields of a message, and not what its receiver will do.
-    pub(crate) fn hide_answers(&mut self) {
+    pub(crate) fn hide_predictions(&mut self) {
         self.hides_answers = true;
     }
 
     /// The inside of the selected message or node.
     pub fn inspection(&self, run: &LabRun, selection: &Selection) -> Arc<Inspection> {
-        self.inspection_of(selection.inspected(run), run, selection)
+        self.inspection_of(selection.inspected_target(run), run, selection)
     }
 
     /// The inside of a message in flight or of a node.
@@ -56,7 +56,7 @@ impl Inspector {
 
     /// Keeps the current report for the coming frames.
     pub(crate) fn cache_inspection(&mut self, run: &LabRun, selection: &Selection) {
-        let target = selection.inspected(run);
+        let target = selection.inspected_target(run);
         let inspection = self.inspection_of(target, run, selection);
         self.cached = Some(Cached { facts: run.facts().clone(), target, inspection });
     }
@@ -67,7 +67,7 @@ impl Inspector {
         {
             let mut report = MessageReport::of(flight, run.session().history());
             if self.hides_answers {
-                report.keep_only_fields();
+                report.hide_predictions();
             }
             return Inspection::Message(report);
         }

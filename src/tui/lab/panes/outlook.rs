@@ -19,7 +19,7 @@ pub(crate) mod view;
 #[derive(Debug, Default)]
 pub struct OutlookPane {
     /// The exact outlook or the reason why there is none, with the
-    /// [origin](crate::tui::lab::run::LabRun::origin) that it belongs to.
+    /// [origin](crate::tui::lab::run::LabRun::step_id) that it belongs to.
     exact: Option<((MomentId, usize), Result<ExactOutlook, NoExactOutlook>)>,
     /// The bounded search, if there is no exact outlook.
     cached: Option<CachedOutlook>,
@@ -33,7 +33,7 @@ impl OutlookPane {
 
     /// The bounded search for all outcomes, if it belongs to the current step.
     pub fn cached_outlook(&self, run: &LabRun) -> Option<&CachedOutlook> {
-        self.cached.as_ref().filter(|cached| cached.origin == run.origin())
+        self.cached.as_ref().filter(|cached| cached.origin == run.step_id())
     }
 
     /// What that search has found so far.
@@ -44,14 +44,14 @@ impl OutlookPane {
     /// The exact outlook of this step, or why there is none. `None` until it has been computed.
     pub fn exact_outlook(&self, run: &LabRun) -> Option<&Result<ExactOutlook, NoExactOutlook>> {
         let (origin, outlook) = self.exact.as_ref()?;
-        if *origin == run.origin() { Some(outlook) } else { None }
+        if *origin == run.step_id() { Some(outlook) } else { None }
     }
 
     /// The number of rows that can be selected in the outlook pane.
     pub fn row_count(&self, run: &LabRun) -> usize {
         match self.exact_outlook(run) {
             Some(Ok(exact)) => verdicts::listed_verdicts(exact).len(),
-            _ => self.outlook(run).map_or(0, |outlook| outlook.prospects.len()),
+            _ => self.outlook(run).map_or(0, |outlook| outlook.outcomes.len()),
         }
     }
 
@@ -78,18 +78,18 @@ impl OutlookPane {
     pub(crate) fn has_run_to_outcome(&self, run: &LabRun) -> bool {
         if let Some(index) = self.selected_row(run)
             && let Some(outlook) = self.outlook(run)
-            && matches!(outlook.statuses[index], OutcomeStatus::Reachable(_))
+            && matches!(outlook.statuses[index], OutcomeStatus::Reachable { .. })
         {
             return true;
         }
-        self.selected_outcome(run).is_some_and(|(_, finding)| finding.has_run())
+        self.selected_outcome(run).is_some_and(|(_, finding)| finding.has_witness_run())
     }
 }
 
 /// The results so far of a bounded search for all outcomes.
 #[derive(Debug)]
 pub struct CachedOutlook {
-    /// The step from which the search started, as [`LabRun::origin`](crate::tui::lab::run::LabRun::origin) gives it.
+    /// The step from which the search started, as [`LabRun::step_id`](crate::tui::lab::run::LabRun::step_id) gives it.
     origin: (MomentId, usize),
     outlook: Outlook,
     is_over: bool,

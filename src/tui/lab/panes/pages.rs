@@ -13,7 +13,7 @@ use crate::util::text::join;
 use ratatui::layout::Rect;
 
 /// What holds in this run, what holds in any run, and what can still happen.
-pub(crate) const GUARANTEES: [Pane; 3] = [Pane::Guarantees, Pane::Verdicts, Pane::Outlook];
+pub(crate) const GUARANTEE_PAGES: [Pane; 3] = [Pane::Guarantees, Pane::Verdicts, Pane::Outlook];
 
 pub(crate) struct Page {
     /// The catalog key of its title.
@@ -27,25 +27,25 @@ pub(crate) fn history_pages(run: &LabRun) -> impl Iterator<Item = &'static str> 
 }
 
 /// The other pages of the open view that this run allows, from the next one.
-pub(crate) fn others(run: &LabRun, panes: &Panes) -> Vec<Page> {
+pub(crate) fn other_pages(run: &LabRun, panes: &Panes) -> Vec<Page> {
     let is_allowed = |pane: &Pane| match pane {
         Pane::Verdicts => verdicts::check_applicable(run).is_ok(),
         Pane::Outlook => run.mode.mission().is_none(),
         _ => true,
     };
 
-    let mut pages: Vec<Page> = match panes.side() {
+    let mut pages: Vec<Page> = match panes.side_pane() {
         Some(Pane::Printed) if !given_run::is_open(panes) => history_pages(run)
             .map(|name| Page { title: format!("pane.{name}"), open: LabCommand::TogglePrintedView(name) })
             .collect(),
-        Some(side) if GUARANTEES.contains(&side) => {
-            let allowed = GUARANTEES.into_iter().filter(is_allowed);
-            allowed.map(|pane| Page { title: pane.title(), open: LabCommand::TogglePane(pane) }).collect()
+        Some(side) if GUARANTEE_PAGES.contains(&side) => {
+            let allowed = GUARANTEE_PAGES.into_iter().filter(is_allowed);
+            allowed.map(|pane| Page { title: pane.title_key(), open: LabCommand::TogglePane(pane) }).collect()
         }
         _ => Vec::new(),
     };
 
-    let title = panes.title();
+    let title = panes.side_pane_title_key();
     if let Some(open) = pages.iter().position(|page| Some(&page.title) == title.as_ref()) {
         pages.remove(open);
         pages.rotate_left(open);
@@ -74,9 +74,9 @@ pub(crate) fn buttons(others: Vec<Page>, catalog: &MessageCatalog) -> Vec<Item> 
 }
 
 /// Names the other pages in the frame of a pane.
-pub(crate) fn draw_list(painter: &mut Painter<'_>, area: Rect, pages: &[Page], cx: PaneContext<'_>) {
-    if let Some(title) = cx.panes.title().filter(|_| !pages.is_empty()) {
+pub(crate) fn draw_page_names(painter: &mut Painter<'_>, area: Rect, pages: &[Page], cx: PaneContext<'_>) {
+    if let Some(title) = cx.panes.side_pane_title_key().filter(|_| !pages.is_empty()) {
         let titles = join(pages.iter().map(|page| cx.catalog.get(&page.title)), &cx.catalog.comma());
-        painter.pane_keys(area, cx.catalog.get(&title), &format!("`tab` {titles}"));
+        painter.pane_key_hints(area, cx.catalog.get(&title), &format!("`tab` {titles}"));
     }
 }

@@ -15,7 +15,10 @@ pub enum PaneRequest {
     /// Open a pane, and give it the focus.
     Focus(Pane),
     /// Scroll a pane to this offset.
-    ScrollTo(Pane, usize),
+    ScrollTo {
+        pane: Pane,
+        offset: usize,
+    },
     /// Show this notice.
     Notify(UiText),
     /// Say why something is impossible.
@@ -36,6 +39,9 @@ pub enum PaneRequest {
 impl PaneRequest {
     /// Scrolls a pane, as far as the last frame has shown to be possible.
     pub(crate) fn scroll(pane: Pane, by: isize, panes: &Panes, hit_map: &HitMap) -> PaneRequest {
-        PaneRequest::ScrollTo(pane, step_clamped(panes.scroll(pane), by, hit_map.max_scroll(pane) + 1))
+        PaneRequest::ScrollTo {
+            pane,
+            offset: step_clamped(panes.scroll(pane), by, hit_map.max_scroll(pane) + 1),
+        }
     }
 }

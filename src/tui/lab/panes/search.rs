@@ -40,7 +40,7 @@ impl SearchTask {
     }
 
     pub fn has_found(&self) -> bool {
-        !self.report.commands.is_empty()
+        !self.report.found_run.is_empty()
     }
 
     /// Starts to search from the current step for a state in which a typed condition holds.
@@ -55,7 +55,7 @@ impl SearchTask {
         let condition = String::from(question.goal.as_deref().unwrap_or(text).trim());
 
         Ok(SearchTask {
-            expects_no_result: search::is_futile(cluster, &condition),
+            expects_no_result: search::seeks_violation_without_bug(cluster, &condition),
             text: condition,
             moment: run.session().history().cursor(),
             elapsed: Duration::ZERO,
@@ -81,6 +81,6 @@ impl SearchTask {
 
     /// Ends the search, and plays the run that it has found.
     pub(crate) fn play(self) -> PaneRequest {
-        PaneRequest::PlayInBranch { start: self.moment, commands: self.report.commands }
+        PaneRequest::PlayInBranch { start: self.moment, commands: self.report.found_run }
     }
 }

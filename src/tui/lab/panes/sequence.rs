@@ -4,7 +4,7 @@
 //! steps stay on the current path.
 
 use super::Panes;
-use crate::diagram::sequence::outline::{Outline, Span};
+use crate::diagram::sequence::outline::{RowOutline, StepRange};
 use crate::diagram::sequence::{Row, RowReader};
 use crate::i18n::{Language, MessageCatalog};
 use crate::sim::history::MomentId;
@@ -34,9 +34,9 @@ pub struct SequencePane {
     nodes: usize,
     language: Language,
     /// Which steps belong to which row.
-    outline: Outline,
+    outline: RowOutline,
     /// The rows that are ready to be drawn.
-    rows: BTreeMap<Span, Row>,
+    rows: BTreeMap<StepRange, Row>,
 }
 
 impl SequencePane {
@@ -56,7 +56,7 @@ impl SequencePane {
         self.selected = step.map(|step| SelectedStep { step, made_at: run.session().history().cursor() });
         if step.is_some() {
             selection.event = None;
-            selection.previews_node = false;
+            selection.previews_node_crash = false;
         }
     }
 
@@ -70,7 +70,7 @@ impl SequencePane {
             *self = SequencePane { selected: self.selected, nodes, language, ..SequencePane::default() };
         }
 
-        let unchanged_steps = self.outline.follow(run.session().history());
+        let unchanged_steps = self.outline.update_to_cursor(run.session().history());
         let middle = marked.and_then(|step| self.row_of(step, run)).unwrap_or(self.row_count());
         self.cache_rows(middle.saturating_sub(READY_ROWS)..middle + READY_ROWS, unchanged_steps, run);
     }
@@ -82,7 +82,7 @@ impl SequencePane {
         let mut old_rows = std::mem::take(rows);
         let mut reader = RowReader::new(run.session().history());
 
-        for span in outline.spans().iter().take(range.end).skip(range.start) {
+        for span in outline.step_ranges().iter().take(range.end).skip(range.start) {
             let old_row = if span.last <= unchanged_steps { old_rows.remove(span) } else { None };
             if let Some(row) = old_row.or_else(|| Row::of(*span, &mut reader, &catalog)) {
                 rows.insert(*span, row);
@@ -92,7 +92,7 @@ impl SequencePane {
 
     /// The number of rows before the messages in flight.
     pub(crate) fn row_count(&self) -> usize {
-        self.outline.spans().len()
+        self.outline.step_ranges().len()
     }
 
     /// The index of the row with this step, if it is in the diagram.
@@ -106,7 +106,7 @@ impl SequencePane {
 
     /// The last step of a row.
     pub(crate) fn step_of_row(&self, row: usize, run: &LabRun) -> Option<MomentId> {
-        Timeline::of(run.session().history()).moment_id(self.outline.spans().get(row)?.last)
+        Timeline::of(run.session().history()).moment_id(self.outline.step_ranges().get(row)?.last)
     }
 
     /// The rows in a range, as far as they exist. One that is not ready, as on a very tall screen, is computed now.
@@ -114,7 +114,7 @@ impl SequencePane {
         let mut reader = RowReader::new(run.session().history());
 
         let mut rows = Vec::new();
-        for span in self.outline.spans().iter().skip(range.start).take(range.len()) {
+        for span in self.outline.step_ranges().iter().skip(range.start).take(range.len()) {
             match self.rows.get(span) {
                 Some(row) if self.language == catalog.language => rows.push(row.clone()),
                 _ => rows.extend(Row::of(*span, &mut reader, catalog)),
@@ -133,7 +133,7 @@ impl SequencePane {
     ) {
         let rows = self.row_count();
         let pending = run.events_by_row();
-        let current = selection.current_event(run);
+        let current = selection.selected_or_next_event(run);
         let position = match self.selected_step(run, selection, panes).and_then(|step| self.row_of(step, run))
         {
             Some(row) => row,
@@ -144,6 +144,6 @@ impl SequencePane {
         let next = position.saturating_add_signed(by).min(rows + pending.len().saturating_sub(1));
         self.select_step(self.step_of_row(next, run), selection, run);
         selection.event = next.checked_sub(rows).and_then(|index| pending.get(index)).copied();
-        selection.previews_node = false;
+        selection.previews_node_crash = false;
     }
 }

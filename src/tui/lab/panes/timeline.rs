@@ -7,9 +7,9 @@
 //!
 //! The history is a tree, because the user can go back and try something else. A step's *depth* is its distance from
 //! the start, and decides its column. A branch runs from its *fork* to its *tip*. A long run does not fit, so only the
-//! depths in a [`Window`] around the current step are drawn.
+//! depths in a [`VisibleDepths`] around the current step are drawn.
 
-use super::drawing::{PaneContext, record_click};
+use super::drawing::{PaneContext, register_click};
 use super::request::PaneRequest;
 use super::{Pane, Target};
 use crate::model::Event;
@@ -22,7 +22,7 @@ use crate::tui::widgets::paint::{Painter, below};
 use crate::util::text_layout::{cut, width};
 use ratatui::layout::Rect;
 use ratatui::style::Style;
-use tree::{BranchRow, Window};
+use tree::{BranchRow, VisibleDepths};
 
 pub(crate) mod legend;
 pub mod tree;
@@ -40,7 +40,7 @@ const WAY_BACK_GAP: u16 = 2;
 /// Where the branches and their steps are drawn.
 struct Grid {
     rows: Vec<BranchRow>,
-    window: Window,
+    window: VisibleDepths,
     name_width: usize,
     /// The column of the first step.
     left: u16,
@@ -65,8 +65,8 @@ impl Grid {
         }
 
         let rows = tree::rows(history);
-        let deepest = rows.iter().map(|row| row.tip).max().unwrap_or(0);
-        let window = Window::new(deepest, history.depth(history.cursor()), columns as u64);
+        let deepest = rows.iter().map(|row| row.tip_depth).max().unwrap_or(0);
+        let window = VisibleDepths::new(deepest, history.depth(history.cursor()), columns as u64);
         Grid { rows, window, name_width, left, right: left + columns as u16, way_back }
     }
 
@@ -90,7 +90,7 @@ pub(crate) fn move_through_history(by: isize, run: &LabRun) -> Option<PaneReques
 
 /// Goes to the branch that is this many rows below the current one.
 pub(crate) fn move_selection(by: isize, run: &LabRun) -> Option<PaneRequest> {
-    tree::neighbor(run.session().history(), by).map(|index| switch_to_branch(index, run))
+    tree::neighboring_branch(run.session().history(), by).map(|index| switch_to_branch(index, run))
 }
 
 pub(crate) fn switch_to_branch(index: usize, run: &LabRun) -> PaneRequest {
@@ -108,7 +108,7 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, is_closed_next: bool, cx: Pan
     draw_other_runs(painter, below(area, room as u16), cx);
 
     let (up, down) = theme.glyphs.scroll;
-    let shown = tree::visible_rows(&grid.rows, current, run.earlier_branch(), room);
+    let shown = tree::visible_rows(&grid.rows, current, run.previously_shown_branch(), room);
     for (position, (&index, line)) in shown.iter().zip(area.rows()).enumerate() {
         let is_selected = grid.rows[index].branch == current && panes.focus() == Pane::Timeline;
         let has_hidden_above = position == 0 && index > 0;
@@ -143,12 +143,12 @@ fn draw_branch(
     let name = cut(&history.branches()[branch].name, grid.name_width, theme.glyphs.more);
     let style = if branch == history.branch_index() { theme.strong } else { theme.dim };
     painter.put(line, (line.x, line.y), &format!("{mark}{name}"), style);
-    record_click(painter, line, Pane::Timeline, Some(Target::Branch(branch)));
+    register_click(painter, line, Pane::Timeline, Some(Target::Branch(branch)));
 
     draw_steps(painter, line, grid, index, cx);
     let Some(way_back) = &grid.way_back else { return };
     let start = (grid.right + WAY_BACK_GAP, line.y);
-    if run.earlier_branch() == Some(branch) {
+    if run.previously_shown_branch() == Some(branch) {
         painter.put(line, start, way_back, theme.dim);
     } else if branch == history.branch_index() && is_closed_next {
         painter.put(line, start, cx.catalog.get("pane.close-timeline"), theme.dim);
@@ -157,7 +157,7 @@ fn draw_branch(
 
 /// Says how to return to the branch that the user came from.
 fn way_back(cx: PaneContext<'_>) -> Option<String> {
-    let branch = &cx.run.session().history().branches()[cx.run.earlier_branch()?];
+    let branch = &cx.run.session().history().branches()[cx.run.previously_shown_branch()?];
     Some(cx.catalog.fill("pane.way-back", &[("name", branch.name.clone().into())]))
 }
 
@@ -167,7 +167,10 @@ fn draw_other_runs(painter: &mut Painter<'_>, area: Rect, cx: PaneContext<'_>) {
     for ((name, steps), row) in runs.into_iter().rev().zip(area.rows()) {
         let values = [("name", name.clone().into()), ("count", steps.into())];
         painter.put(row, (row.x + 1, row.y), &cx.catalog.fill("pane.other-run", &values), cx.theme.dim);
-        painter.click(row, Some(UiCommand::LabCommand(LabCommand::Run(ScriptCommand::SwitchBranch(name)))));
+        painter.register_click(
+            row,
+            Some(UiCommand::LabCommand(LabCommand::Run(ScriptCommand::SwitchBranch(name)))),
+        );
     }
 }
 
@@ -179,14 +182,14 @@ fn draw_steps(painter: &mut Painter<'_>, line: Rect, grid: &Grid, index: usize, 
 
     // The line from a branch above this one to its child below passes through this row.
     for other in &grid.rows[index + 1..] {
-        if other.parent.is_some_and(|parent| parent < index) && window.contains(other.fork) {
-            painter.put(line, (grid.column(other.fork), line.y), theme.glyphs.pass, theme.faint);
+        if other.parent_row.is_some_and(|parent| parent < index) && window.contains(other.fork_depth) {
+            painter.put(line, (grid.column(other.fork_depth), line.y), theme.glyphs.pass, theme.faint);
         }
     }
 
-    for depth in window.first.max(row.fork)..=window.last.min(row.tip) {
+    for depth in window.first.max(row.fork_depth)..=window.last.min(row.tip_depth) {
         let column = grid.column(depth);
-        if row.parent.is_some() && depth == row.fork {
+        if row.parent_row.is_some() && depth == row.fork_depth {
             painter.put(line, (column, line.y), theme.glyphs.fork, theme.dim);
             continue;
         }
@@ -195,8 +198,8 @@ fn draw_steps(painter: &mut Painter<'_>, line: Rect, grid: &Grid, index: usize, 
         let (sign, style) = moment_glyph(cx, moment.unwrap_or(0));
         painter.put(line, (column, line.y), sign, style);
         if let Some(id) = moment {
-            let cell = Rect::new(column, line.y, window.spacing as u16, 1);
-            record_click(painter, cell, Pane::Timeline, Some(Target::Moment(id)));
+            let cell = Rect::new(column, line.y, window.columns_per_step as u16, 1);
+            register_click(painter, cell, Pane::Timeline, Some(Target::Moment(id)));
         }
     }
 

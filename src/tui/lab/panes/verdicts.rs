@@ -21,7 +21,7 @@ pub(crate) mod view;
 pub struct VerdictsPane {
     latest: Option<Verdicts>,
     /// Set while `g` waits for the search.
-    is_awaited: bool,
+    awaits_failing_run: bool,
 }
 
 impl VerdictsPane {
@@ -32,12 +32,12 @@ impl VerdictsPane {
     }
 
     /// Whether a failing run will be played as soon as the search has one.
-    pub fn is_awaited(&self) -> bool {
-        self.is_awaited
+    pub fn awaits_failing_run(&self) -> bool {
+        self.awaits_failing_run
     }
 
     pub fn stop_waiting(&mut self) {
-        self.is_awaited = false;
+        self.awaits_failing_run = false;
     }
 
     /// The verdicts, if they are shown and are about the protocol as it is now.
@@ -51,10 +51,10 @@ impl VerdictsPane {
     /// The run behind the verdicts that are shown, if one fails.
     pub(crate) fn failing_run(&self, run: &LabRun, panes: &Panes) -> Option<&Arc<FailingRun>> {
         let verdicts = self.current(run, panes)?;
-        let finding = verdicts.report.finding()?;
+        let finding = verdicts.report.failing_run_to_show()?;
 
         // A run that also fails without the bug must not stand in for the one that the search may still find.
-        let may_be_replaced = finding.is_baseline && verdicts.report.has_change;
+        let may_be_replaced = finding.fails_without_change && verdicts.report.has_bug_or_server;
         let is_provisional = verdicts.search.is_some() && (may_be_replaced || verdicts.report.is_shrinking);
         if is_provisional { None } else { Some(finding) }
     }
@@ -84,8 +84,8 @@ pub fn check_applicable(run: &LabRun) -> Result<(), UiText> {
 
 /// Whether the open pane shows verdicts.
 pub fn are_shown(run: &LabRun, panes: &Panes) -> bool {
-    let is_wanted = match panes.side() {
-        Some(Pane::Algorithm) => !run.facts().injected_bugs.is_empty() && !run.is_watching(),
+    let is_wanted = match panes.side_pane() {
+        Some(Pane::Algorithm) => !run.facts().injected_bugs.is_empty() && !run.is_in_bug_story(),
         side => side == Some(Pane::Verdicts),
     };
     is_wanted && check_applicable(run).is_ok()

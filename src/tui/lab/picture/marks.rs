@@ -7,7 +7,7 @@ use crate::tui::theme::Theme;
 use crate::tui::widgets::paint::HelpRow;
 
 /// The marks of nodes and logs, below a heading.
-pub(crate) fn of_nodes(profile: &Profile, theme: Theme, catalog: &MessageCatalog) -> Vec<HelpRow> {
+pub(crate) fn node_legend(profile: &Profile, theme: Theme, catalog: &MessageCatalog) -> Vec<HelpRow> {
     let glyphs = theme.glyphs;
     let (timer_bar, _) = glyphs.gauge;
 
@@ -30,8 +30,8 @@ pub(crate) fn of_nodes(profile: &Profile, theme: Theme, catalog: &MessageCatalog
 }
 
 /// The marks of a lesson's picture, below a heading: those of messages, and a filled card if there is one.
-pub(crate) fn of_lesson(facts: &Facts, theme: Theme, catalog: &MessageCatalog) -> Vec<HelpRow> {
-    let mut rows = of_messages(facts.profile, theme, catalog);
+pub(crate) fn lesson_legend(facts: &Facts, theme: Theme, catalog: &MessageCatalog) -> Vec<HelpRow> {
+    let mut rows = message_legend(facts.profile, theme, catalog);
     if facts.nodes.iter().any(|node| node.up && node.status.activity == Activity::Leading) {
         rows[0].description = catalog.get("map.mark-picture").into();
         // Among the arrows, the leader's dot would be taken for a sender.
@@ -46,23 +46,23 @@ pub(crate) fn of_lesson(facts: &Facts, theme: Theme, catalog: &MessageCatalog) -
 }
 
 /// The marks of messages, below a heading.
-pub(crate) fn of_messages(profile: &Profile, theme: Theme, catalog: &MessageCatalog) -> Vec<HelpRow> {
+pub(crate) fn message_legend(profile: &Profile, theme: Theme, catalog: &MessageCatalog) -> Vec<HelpRow> {
     let symbol = |symbol: Symbol| symbol.character(!theme.glyphs.is_unicode).to_string();
     let arrow = |tail, line, head| symbol(tail) + &symbol(line).repeat(3) + &symbol(head);
 
     let messages = vec![
         (String::new(), "map.mark-messages"),
         ("[  ]".into(), "map.mark-slot"),
-        (arrow(Symbol::Sender, Symbol::Line, Symbol::Right), "map.mark-arrived"),
-        (arrow(Symbol::SentEarlier, Symbol::Line, Symbol::Right), "map.mark-sent-earlier"),
-        (symbol(Symbol::Right) + &symbol(Symbol::Refused), "map.mark-refused"),
-        (arrow(Symbol::Sender, Symbol::Line, Symbol::Dropped), "map.mark-blocked"),
-        (arrow(Symbol::Sender, Symbol::InFlight, Symbol::InFlightRight), "map.mark-in-flight"),
-        (arrow(Symbol::Sender, Symbol::InFlight, Symbol::Waiting), "map.mark-waiting"),
+        (arrow(Symbol::ArrowTail, Symbol::ArrowLine, Symbol::ArrowheadRight), "map.mark-arrived"),
+        (arrow(Symbol::TailSentEarlier, Symbol::ArrowLine, Symbol::ArrowheadRight), "map.mark-sent-earlier"),
+        (symbol(Symbol::ArrowheadRight) + &symbol(Symbol::Refused), "map.mark-refused"),
+        (arrow(Symbol::ArrowTail, Symbol::ArrowLine, Symbol::Dropped), "map.mark-blocked"),
+        (arrow(Symbol::ArrowTail, Symbol::InFlight, Symbol::InFlightRight), "map.mark-in-flight"),
+        (arrow(Symbol::ArrowTail, Symbol::InFlight, Symbol::Waiting), "map.mark-waiting"),
         (symbol(Symbol::ToSelf), "map.mark-to-itself"),
-        (symbol(Symbol::Client), "map.mark-request"),
+        (symbol(Symbol::ClientRequest), "map.mark-request"),
         (symbol(Symbol::Timer), "map.mark-timer"),
-        (symbol(Symbol::Wall), "map.mark-wall"),
+        (symbol(Symbol::PartitionWall), "map.mark-wall"),
         ("A B".into(), "map.mark-groups"),
     ];
     messages.into_iter().map(|(label, key)| row(label, key, profile, catalog)).collect()

@@ -5,7 +5,7 @@
 use crate::diagram::map::row_card_areas;
 use crate::model::{NodeId, UiText};
 use crate::tui::lab::layout::TableRows;
-use crate::tui::lab::panes::drawing::{PaneContext, record_click, record_pane};
+use crate::tui::lab::panes::drawing::{PaneContext, register_click, register_scrollable_pane};
 use crate::tui::lab::panes::inspector::Inspector;
 use crate::tui::lab::panes::{Pane, Target};
 use crate::tui::widgets::frame::has_frames;
@@ -15,9 +15,9 @@ use crate::tui::widgets::paint::{Painter, to_area, to_rect};
 use ratatui::layout::Rect;
 
 /// The rows for the bands of two ballots, and for those of three.
-const BAND_ROWS: TableRows = TableRows { least: 5, wanted: 8 };
+const BAND_ROWS: TableRows = TableRows { minimum: 5, wanted: 8 };
 /// The same for bands whose titles stand beside them: three ballots, or two and their overlap.
-const FLAT_BAND_ROWS: TableRows = TableRows { least: 3, wanted: 3 };
+const FLAT_BAND_ROWS: TableRows = TableRows { minimum: 3, wanted: 3 };
 /// The title of a band, its replies and the blank row below them.
 const BAND_PITCH: u16 = 3;
 /// The most ballots for which the table grows.
@@ -56,7 +56,7 @@ pub(crate) fn rows(has_card_bodies: bool, cx: PaneContext<'_>) -> TableRows {
 }
 
 /// The same while nothing is open, when a blank table is left out.
-pub(crate) fn resting_rows(screen: Rect, cx: PaneContext<'_>) -> TableRows {
+pub(crate) fn rows_without_panes(screen: Rect, cx: PaneContext<'_>) -> TableRows {
     if is_blank(screen, cx) { TableRows::NONE } else { unfocused_rows(true, cx) }
 }
 
@@ -65,7 +65,7 @@ fn unfocused_rows(has_card_bodies: bool, cx: PaneContext<'_>) -> TableRows {
         return band_rows(cx);
     }
     let rows = cx.run.facts().nodes.len() as u16 + 1;
-    TableRows { least: rows, wanted: rows }
+    TableRows { minimum: rows, wanted: rows }
 }
 
 /// The bands want a place for each ballot.
@@ -116,19 +116,19 @@ pub(crate) fn draw(
     let columns = state_columns(cards, painter.buffer.area, cx);
 
     let whole = TableView::new(table);
-    let mut next_mark = UiText::plain(whole.next_mark_key.to_string());
-    run.mode.put_in_known_terms(&mut next_mark);
+    let mut next_mark = UiText::plain(whole.next_index_label_key.to_string());
+    run.mode.reword_without_hidden_fields(&mut next_mark);
 
     let view = TableView {
-        next_mark_key: &next_mark.key,
+        next_index_label_key: &next_mark.key,
         columns: (!has_focus).then_some(&columns[..]),
         nodes: (panes.is_inspecting() && !has_all_rows).then(|| inspector.inspection(run, selection).nodes()),
         selected: marks_selection.then_some(selection.node),
-        heading: has_focus.then_some(panes.heading()),
-        ends_at_focus: panes.scroll(Pane::Nodes) > 0,
-        shrinks: !has_focus,
-        explains_itself: true,
-        underlines: !cx.theme.has_backgrounds(),
+        highlighted_heading: has_focus.then_some(panes.selected_heading()),
+        ends_at_grid_focus: panes.scroll(Pane::Nodes) > 0,
+        shrinks_entries: !has_focus,
+        has_legend_in_headings: true,
+        underlines_changes: !cx.theme.has_backgrounds(),
         ..whole
     };
 
@@ -146,7 +146,7 @@ pub(crate) fn draw(
             painter.put(area, corner, cx.theme.glyphs.more, cx.theme.dim);
         }
     }
-    record_pane(painter, area, Pane::Nodes, table.grid.len as usize);
+    register_scrollable_pane(painter, area, Pane::Nodes, table.grid.len as usize);
 }
 
 /// The heading of each acceptor's column, if the table is drawn as bands below the cards.
@@ -163,7 +163,7 @@ pub(crate) fn acceptor_headings(
 }
 
 /// Whether a further row would go to observations. The bands would fill it with another ballot unless a value is lost.
-pub(crate) fn has_last_line(cx: PaneContext<'_>) -> bool {
+pub(crate) fn needs_observation_row(cx: PaneContext<'_>) -> bool {
     let observations = &cx.run.cache().overview.table.grid.observations;
     !has_ballots(cx) || observations.iter().any(|observation| observation.nodes.is_empty())
 }
@@ -174,7 +174,7 @@ fn has_ballots(cx: PaneContext<'_>) -> bool {
 }
 
 /// Where each node's reply goes, if the table is drawn as bands.
-fn band_places(area: Rect, screen: Rect, cards: &Cards, cx: PaneContext<'_>) -> Option<bands::Places> {
+fn band_places(area: Rect, screen: Rect, cards: &Cards, cx: PaneContext<'_>) -> Option<bands::ReplyColumns> {
     if !has_ballots(cx) || !cards.has_bodies || cx.panes.focus() == Pane::Nodes {
         return None;
     }
@@ -187,8 +187,9 @@ fn band_places(area: Rect, screen: Rect, cards: &Cards, cx: PaneContext<'_>) -> 
         cx.run.facts().config.node_ids().zip(card_areas.into_iter().map(to_rect)).collect()
     };
     // Without a frame, a blank row keeps the bands apart from the words.
-    let prefers_blank_rows = !has_frames(screen);
-    Some(bands::Places { cells, is_below_cards, prefers_blank_rows }).filter(bands::Places::are_wide_enough)
+    let prefers_spacing_to_old_ballots = !has_frames(screen);
+    Some(bands::ReplyColumns { cells, is_below_cards, prefers_spacing_to_old_ballots })
+        .filter(bands::ReplyColumns::are_wide_enough)
 }
 
 /// The ids of the state columns that say what no card does.
@@ -210,14 +211,14 @@ fn state_columns(cards: &Cards, screen: Rect, cx: PaneContext<'_>) -> Vec<&'stat
 /// A click on the table selects a node or a heading, or asks about a log entry.
 fn record_table_clicks(painter: &mut Painter<'_>, areas: TableAreas, cx: PaneContext<'_>) {
     for (node, area) in areas.rows {
-        record_click(painter, area, Pane::InFlight, Some(Target::Node(node)));
+        register_click(painter, area, Pane::InFlight, Some(Target::Node(node)));
     }
     for (index, area) in areas.headings {
-        record_click(painter, area, Pane::Nodes, Some(Target::Heading(index)));
+        register_click(painter, area, Pane::Nodes, Some(Target::ColumnHeading(index)));
     }
     if cx.run.facts().profile.log_field.is_some() {
         for (node, index, area) in areas.tiles {
-            record_click(painter, area, Pane::Nodes, Some(Target::Entry(node, index)));
+            register_click(painter, area, Pane::Nodes, Some(Target::LogEntry { node, index }));
         }
     }
 }

@@ -27,19 +27,19 @@ struct Relevance {
 
 /// Draws a round on each row of the area, as far as there are any.
 pub(crate) fn draw(painter: &mut Painter<'_>, area: Rect, cx: PaneContext<'_>) {
-    tracker::draw_brief(painter, area, &Tracker::of(cx).rounds(area.height));
+    tracker::draw_with_short_titles(painter, area, &RoundTracker::of(cx).rounds(area.height));
 }
 
 /// What decides which rounds are shown.
 #[derive(Clone, Copy, Debug)]
-pub struct Tracker<'a> {
+pub struct RoundTracker<'a> {
     pub run: &'a LabRun,
     pub selection: &'a Selection,
 }
 
-impl<'a> Tracker<'a> {
-    pub(crate) fn of(cx: PaneContext<'a>) -> Tracker<'a> {
-        Tracker { run: cx.run, selection: cx.selection }
+impl<'a> RoundTracker<'a> {
+    pub(crate) fn of(cx: PaneContext<'a>) -> RoundTracker<'a> {
+        RoundTracker { run: cx.run, selection: cx.selection }
     }
 
     /// The number of rows that the tracker can fill, from 0 to 2.
@@ -51,9 +51,9 @@ impl<'a> Tracker<'a> {
     pub fn rounds(&self, rows: u16) -> Vec<&'a TrackedRound> {
         // Before anything has happened, the phases show what is to come. Later they would pass for a request.
         let is_shown = |round: &&TrackedRound| {
-            round.state != RoundState::NotStarted || self.run.cache().requests.is_empty()
+            round.state != RoundState::NotStarted || self.run.cache().client_requests.is_empty()
         };
-        let Some(tracked) = self.round().filter(is_shown) else { return Vec::new() };
+        let Some(tracked) = self.most_relevant_round().filter(is_shown) else { return Vec::new() };
 
         let rivals = self.rival_rounds(tracked);
         if rows < MAX_ROWS || rivals.len() < 2 {
@@ -94,7 +94,7 @@ impl<'a> Tracker<'a> {
     }
 
     /// The most relevant round. Of equally relevant ones, it is the newest.
-    pub fn round(&self) -> Option<&'a TrackedRound> {
+    pub fn most_relevant_round(&self) -> Option<&'a TrackedRound> {
         let rounds: Vec<&TrackedRound> =
             self.run.cache().overview.rounds.iter().map(TrackedRound::round_to_show).collect();
         let current = (0..rounds.len()).filter(|index| !yields(rounds[*index], &rounds[index + 1..]));

@@ -4,12 +4,12 @@
 //! before the key, takes that copy through the new steps, and puts it in the lab's place while a frame is drawn. So
 //! dropping the transition at any time, as every key does, changes nothing but the next frame.
 
-use super::motion::Motion;
+use super::flight_animation::FlightAnimation;
 use crate::model::{Event, UiText};
 use crate::sim::history::MomentId;
 use crate::tui::lab::panes::Pane;
 use crate::tui::lab::picture::map;
-use crate::tui::lab::run::cache::ShownStep;
+use crate::tui::lab::run::cache::StepCopy;
 use crate::tui::lab::selection::Selection;
 use crate::tui::lab::{Lab, Notice};
 use std::mem::swap;
@@ -25,10 +25,10 @@ const OTHER_STEPS: Duration = Duration::from_millis(400);
 /// The parts of the lab that differ at an earlier step.
 #[derive(Debug)]
 pub(crate) struct EarlierView {
-    step: ShownStep,
+    step: StepCopy,
     least_lane_rows: u16,
     selection: Selection,
-    motion: Motion,
+    flight_animation: FlightAnimation,
     notice: Option<Notice>,
     hint: Option<UiText>,
 }
@@ -36,7 +36,7 @@ pub(crate) struct EarlierView {
 #[derive(Debug)]
 pub(super) struct Transition {
     view: EarlierView,
-    /// The step that it leads to, as [`LabRun::origin`](crate::tui::lab::run::LabRun::origin) gives it.
+    /// The step that it leads to, as [`LabRun::step_id`](crate::tui::lab::run::LabRun::step_id) gives it.
     target: (MomentId, usize),
     steps: Vec<TimedStep>,
     /// The number of steps that the view has taken.
@@ -54,14 +54,14 @@ struct TimedStep {
 impl Lab {
     /// A copy of what is shown now, unless a pane takes the attention or the run is playing.
     pub(crate) fn view_before_key(&self) -> Option<EarlierView> {
-        if self.clock.playing || self.has_open_pane() || self.panes.has_sequence() {
+        if self.playback.playing || self.has_open_pane() || self.panes.has_sequence() {
             return None;
         }
         Some(EarlierView {
             step: self.run.copy_step(),
             least_lane_rows: self.least_lane_rows,
-            selection: Selection { event: None, previews_node: false, ..self.selection },
-            motion: Motion::default(),
+            selection: Selection { event: None, previews_node_crash: false, ..self.selection },
+            flight_animation: FlightAnimation::default(),
             notice: None,
             hint: None,
         })
@@ -84,13 +84,13 @@ impl Lab {
         let steps = schedule(&moments, skipped);
 
         // The first frame already shows some movement, and takes no step, so that it is drawn soon.
-        let mut transition = Transition { view, target: self.run.origin(), steps, shown: 0, elapsed: FRAME };
+        let mut transition = Transition { view, target: self.run.step_id(), steps, shown: 0, elapsed: FRAME };
         self.update_view(&mut transition);
-        self.clock.transition = Some(transition);
+        self.playback.transition = Some(transition);
     }
 
     pub(crate) fn end_transition(&mut self) {
-        self.clock.transition = None;
+        self.playback.transition = None;
     }
 
     /// Advances the transition by the elapsed real time. Returns whether there was one.
@@ -107,32 +107,32 @@ impl Lab {
         }
         transition.shown = due;
         self.update_view(&mut transition);
-        self.clock.transition = Some(transition);
+        self.playback.transition = Some(transition);
         true
     }
 
     /// Exchanges the current step with the one that the transition has reached. Call this before and after a frame.
-    pub(crate) fn swap_with_transition(&mut self) {
-        if let Some(mut transition) = self.clock.transition.take() {
+    pub(crate) fn swap_with_transition_frame(&mut self) {
+        if let Some(mut transition) = self.playback.transition.take() {
             self.swap_view(&mut transition.view);
-            self.clock.transition = Some(transition);
+            self.playback.transition = Some(transition);
         }
     }
 
     /// Ends the transition if something other than a key has moved the run.
-    pub(crate) fn check_transition(&mut self) {
-        self.clock.transition = self.take_transition();
+    pub(crate) fn end_transition_if_stale(&mut self) {
+        self.playback.transition = self.take_transition();
     }
 
     fn take_transition(&mut self) -> Option<Transition> {
-        self.clock.transition.take().filter(|transition| transition.target == self.run.origin())
+        self.playback.transition.take().filter(|transition| transition.target == self.run.step_id())
     }
 
     fn swap_view(&mut self, view: &mut EarlierView) {
         self.run.swap_step(&mut view.step);
         swap(&mut self.least_lane_rows, &mut view.least_lane_rows);
         swap(&mut self.selection, &mut view.selection);
-        swap(&mut self.clock.motion, &mut view.motion);
+        swap(&mut self.playback.flight_animation, &mut view.flight_animation);
         swap(&mut self.notice, &mut view.notice);
         swap(&mut self.hint, &mut view.hint);
     }
@@ -143,8 +143,8 @@ impl Lab {
         self.swap_view(&mut transition.view);
 
         let (end, _) = transition.target;
-        self.run.advance_copy(narration, end, self.panes.scroll(Pane::Nodes));
-        self.clock.motion = self.motion_of(transition);
+        self.run.advance_step_copy(narration, end, self.panes.scroll(Pane::Nodes));
+        self.playback.flight_animation = self.flight_animation_of(transition);
         self.hold_lanes(transition);
 
         self.swap_view(&mut transition.view);
@@ -159,13 +159,18 @@ impl Lab {
         let has_begun = past.last().is_some_and(|step| !step.at.is_zero());
         let next = events.clone().next().and_then(Event::message);
         if has_begun
-            && self.run.cache().held_lanes.as_ref().is_some_and(|held| next.is_none_or(|id| held.has(id)))
+            && self
+                .run
+                .cache()
+                .frozen_lane_rows
+                .as_ref()
+                .is_some_and(|held| next.is_none_or(|id| held.has_message(id)))
         {
             return;
         }
         let lost =
             events.filter(|event| matches!(event, Event::Drop(_))).filter_map(Event::message).collect();
-        self.run.hold_lanes(map::lanes_to_hold(&self.run, &self.selection, lost));
+        self.run.freeze_lane_rows(map::lanes_to_hold(&self.run, &self.selection, lost));
         if !past.is_empty() {
             self.run.update_trail();
             self.measure_lanes();
@@ -173,7 +178,7 @@ impl Lab {
     }
 
     /// Each message travels from the step that sent it, or else from the key, to the step in which it arrives.
-    fn motion_of(&self, transition: &Transition) -> Motion {
+    fn flight_animation_of(&self, transition: &Transition) -> FlightAnimation {
         let history = self.run.session().history();
         let (past, coming) = transition.steps.split_at(transition.shown);
 
@@ -192,7 +197,7 @@ impl Lab {
         let until_next_ms =
             history.moment(next.moment).map_or(0, |moment| moment.time.saturating_sub(self.run.facts().time));
         let elapsed_ms = until_next_ms as f32 * share_between(past.last(), next, transition.elapsed);
-        Motion::at(self.run.origin(), &positions, elapsed_ms)
+        FlightAnimation::at(self.run.step_id(), &positions, elapsed_ms)
     }
 }
 

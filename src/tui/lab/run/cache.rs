@@ -5,12 +5,12 @@
 //! shown until now are reused as the state before it. The *overview* is the round tracker and the node table.
 
 use super::LabRun;
-use super::held_lanes::HeldLanes;
-use super::narration::{Arrival, Narration};
+use super::held_lanes::FrozenLaneRows;
+use super::narration::{KeyNarration, ReachedBy};
 use crate::diagram::contents::ShownMessage;
-use crate::diagram::overview::{self, Before, RecentMessages};
+use crate::diagram::overview::{self, EarlierState, RecentMessages};
 use crate::diagram::trail::shown::TrailRow;
-use crate::diagram::trail::unfolding::FoldedAttempt;
+use crate::diagram::trail::unfolding::FoldedFutileAttempt;
 use crate::diagram::{Diagram, Visibility};
 use crate::model::overview::{NodeTable, Overview, RivalStatus};
 use crate::model::{DiagramPosition, Facts, MessageId, UiText};
@@ -28,27 +28,27 @@ const RECENT_ATTEMPTS: usize = 8;
 #[derive(Clone, Debug)]
 pub struct Cache {
     /// The number of runs that the session had started. A change means a new run.
-    pub start: usize,
+    pub runs_started: usize,
     /// The step that the other fields belong to.
     pub moment: MomentId,
     /// The facts before the last key.
-    pub facts_before: Option<Arc<Facts>>,
+    pub facts_before_key: Option<Arc<Facts>>,
     /// The messages of the last steps, from which the overview is computed.
     pub(super) recent_messages: RecentMessages,
     /// The round tracker and the node table. It is large, so a transition shares it.
     pub overview: Arc<Overview>,
     /// The latest attempts of clients, oldest first.
-    pub(crate) requests: Vec<AttemptRow>,
+    pub(crate) client_requests: Vec<AttemptRow>,
     /// The map.
     pub diagram: Diagram,
     /// Set only in the copy that a transition shows.
-    pub(crate) held_lanes: Option<HeldLanes>,
+    pub(crate) frozen_lane_rows: Option<FrozenLaneRows>,
     /// In that copy, the step that the last key has led to.
     pub(super) transition_end: Option<MomentId>,
-    pub(crate) narration: Narration,
+    pub(crate) narration: KeyNarration,
     pub trail: ShownTrail,
     /// The first client command that was not used before on this path.
-    pub unused_value: String,
+    pub next_unused_command: String,
 }
 
 /// The end of the trail at one step.
@@ -56,54 +56,54 @@ pub struct Cache {
 pub struct ShownTrail {
     pub rows: Vec<Arc<TrailRow>>,
     /// The futile attempts that those rows only count, the latest first.
-    pub(crate) folded: Vec<FoldedAttempt>,
+    pub(crate) folded_attempts: Vec<FoldedFutileAttempt>,
     /// The messages of rival candidates that were in flight at that step.
-    pub(crate) rivals_in_flight: BTreeMap<MessageId, RivalStatus>,
+    pub(crate) rival_messages_in_flight: BTreeMap<MessageId, RivalStatus>,
     /// The [background](super::trail::background_messages) among those messages.
-    pub(crate) background: Vec<u64>,
+    pub(crate) background_message_ids: Vec<u64>,
     /// The sentences about the messages that the last key has ended, and for which the rows have no place.
-    pub(crate) undrawn: Vec<UiText>,
+    pub(crate) undrawn_message_sentences: Vec<UiText>,
     /// The step at which the last key began.
-    pub recent_after: u64,
+    pub recent_after_step: u64,
 }
 
 impl Cache {
     /// A cache that [`LabRun::follow_history`] has yet to fill.
     pub(super) fn new(session: &Session, facts: &Facts) -> Cache {
         Cache {
-            start: session.run_generation(),
+            runs_started: session.run_generation(),
             moment: 0,
-            facts_before: None,
+            facts_before_key: None,
             recent_messages: RecentMessages::default(),
             overview: Arc::default(),
-            requests: Vec::new(),
+            client_requests: Vec::new(),
             diagram: map_diagram(facts),
-            held_lanes: None,
+            frozen_lane_rows: None,
             transition_end: None,
-            narration: Narration::default(),
+            narration: KeyNarration::default(),
             trail: ShownTrail::default(),
-            unused_value: String::new(),
+            next_unused_command: String::new(),
         }
     }
 }
 
 /// What the run has found when it caught up with its session.
-pub(crate) struct Progress {
+pub(crate) struct CatchUpResult {
     /// Whether the current step is another one.
-    pub has_moved: bool,
+    pub has_step_changed: bool,
     /// The index of the branch whose recorded steps a new branch has left behind.
-    pub left_branch: Option<usize>,
+    pub abandoned_branch: Option<usize>,
 }
 
 /// A copy of the run's state at one step, which a transition takes through the later ones.
 #[derive(Debug)]
-pub(crate) struct ShownStep {
+pub(crate) struct StepCopy {
     pub position: HistoryPosition,
     facts: Arc<Facts>,
     cache: Cache,
 }
 
-impl ShownStep {
+impl StepCopy {
     pub fn moment(&self) -> MomentId {
         self.cache.moment
     }
@@ -112,29 +112,29 @@ impl ShownStep {
 impl LabRun {
     /// Whether the session has begun or switched to another run than the one in the cache.
     pub(crate) fn is_in_other_run(&self) -> bool {
-        self.cache.start != self.session.run_generation()
+        self.cache.runs_started != self.session.run_generation()
     }
 
     /// Brings the facts, the cache and the trail to the session's current step. The node table is scrolled back by
     /// `table_scroll` entries.
-    pub(crate) fn catch_up(&mut self, arrival: Arrival, table_scroll: usize) -> Progress {
+    pub(crate) fn catch_up(&mut self, arrival: ReachedBy, table_scroll: usize) -> CatchUpResult {
         let is_same_run = !self.is_in_other_run();
         if !is_same_run {
             self.forget_earlier_run();
         }
-        let left_branch = self.follow_branches();
+        let abandoned_branch = self.follow_branches();
 
         let earlier_facts = std::mem::replace(&mut self.facts, Arc::new(self.session.facts()));
         let is_comparable = is_same_run && earlier_facts.nodes.len() == self.facts.nodes.len();
         let earlier_facts = is_comparable.then_some(earlier_facts);
-        let has_moved = self.cache.moment != self.session.history().cursor();
+        let has_step_changed = self.cache.moment != self.session.history().cursor();
         self.follow_history(self.narrate(arrival, earlier_facts.as_deref()), earlier_facts, table_scroll);
         self.update_trail();
-        Progress { has_moved, left_branch }
+        CatchUpResult { has_step_changed, abandoned_branch }
     }
 
     fn forget_earlier_run(&mut self) {
-        self.cache.start = self.session.run_generation();
+        self.cache.runs_started = self.session.run_generation();
         self.find_story();
         self.reset_trail();
         self.compared_run = None;
@@ -142,8 +142,8 @@ impl LabRun {
         self.forget_shown_branches();
     }
 
-    pub(crate) fn copy_step(&self) -> ShownStep {
-        ShownStep {
+    pub(crate) fn copy_step(&self) -> StepCopy {
+        StepCopy {
             position: HistoryPosition::of(self.session.history()),
             facts: self.facts.clone(),
             cache: self.cache.clone(),
@@ -151,14 +151,14 @@ impl LabRun {
     }
 
     /// Exchanges the current step with a copy. A second call takes that back.
-    pub(crate) fn swap_step(&mut self, step: &mut ShownStep) {
+    pub(crate) fn swap_step(&mut self, step: &mut StepCopy) {
         self.session.swap_position(&mut step.position);
         std::mem::swap(&mut self.facts, &mut step.facts);
         std::mem::swap(&mut self.cache, &mut step.cache);
     }
 
     /// Brings a copy that is swapped in up to its position, on the way to the step `end` that the narration is about.
-    pub(crate) fn advance_copy(&mut self, narration: Narration, end: MomentId, table_scroll: usize) {
+    pub(crate) fn advance_step_copy(&mut self, narration: KeyNarration, end: MomentId, table_scroll: usize) {
         self.cache.transition_end = Some(end);
         if self.cache.moment == self.session.history().cursor() {
             self.cache.narration = narration;
@@ -169,8 +169,8 @@ impl LabRun {
     }
 
     /// Keeps the rows of the lanes in that copy.
-    pub(crate) fn hold_lanes(&mut self, lanes: HeldLanes) {
-        self.cache.held_lanes = Some(lanes);
+    pub(crate) fn freeze_lane_rows(&mut self, lanes: FrozenLaneRows) {
+        self.cache.frozen_lane_rows = Some(lanes);
     }
 
     /// Lets a test forge a screen, to see that a check rejects it.
@@ -183,7 +183,7 @@ impl LabRun {
     /// move forward, they save a replay.
     pub(super) fn follow_history(
         &mut self,
-        narration: Narration,
+        narration: KeyNarration,
         earlier_facts: Option<Arc<Facts>>,
         table_scroll: usize,
     ) {
@@ -194,12 +194,14 @@ impl LabRun {
         let has_same_requests =
             earlier_facts.as_ref().is_some_and(|earlier| earlier.clients.len() == self.facts.clients.len());
 
-        let began_at_shown_step = earlier_facts.is_some() && narration.from == self.cache.moment;
-        self.cache.facts_before = match earlier_facts {
-            _ if narration.from == cursor => None,
+        let began_at_shown_step = earlier_facts.is_some() && narration.start_moment == self.cache.moment;
+        self.cache.facts_before_key = match earlier_facts {
+            _ if narration.start_moment == cursor => None,
             Some(earlier) if began_at_shown_step => Some(earlier),
-            Some(_) if narration.from == self.cache.narration.from => self.cache.facts_before.take(),
-            _ => Some(Arc::new(history.cluster_at(narration.from).facts())),
+            Some(_) if narration.start_moment == self.cache.narration.start_moment => {
+                self.cache.facts_before_key.take()
+            }
+            _ => Some(Arc::new(history.cluster_at(narration.start_moment).facts())),
         };
         self.cache.narration = narration;
         self.reword_for_task();
@@ -208,13 +210,13 @@ impl LabRun {
 
         // The search for a value reads every request of the run, so it is skipped if there is no new one.
         if !is_next_step || !has_same_requests {
-            self.cache.unused_value = self.first_unused_value();
+            self.cache.next_unused_command = self.first_unused_value();
         }
 
         // One step later, most messages and log entries are the same as before.
         let known_messages =
             if has_advanced { std::mem::take(&mut self.cache.diagram.messages) } else { Vec::new() };
-        self.cache.diagram = map_diagram_reusing(&self.facts, known_messages);
+        self.cache.diagram = map_diagram_reusing_labels(&self.facts, known_messages);
         self.cache.overview =
             self.current_overview(began_at_shown_step.then_some(&self.cache.overview.table), table_scroll);
         self.update_fates();
@@ -251,7 +253,8 @@ impl LabRun {
         let after_last_entry = self.cache.overview.table.grid.len + 1;
         let focus = if scroll > 0 { Some(after_last_entry.saturating_sub(scroll)) } else { None };
 
-        let before = self.cache.facts_before.as_deref().map(|facts| Before { facts, table: table_before });
+        let before =
+            self.cache.facts_before_key.as_deref().map(|facts| EarlierState { facts, table: table_before });
         let mut overview = overview::after_step(
             self.session.history(),
             self.cache.moment,
@@ -263,7 +266,7 @@ impl LabRun {
         );
 
         for phase in overview.rounds.iter_mut().flat_map(|round| &mut round.phases) {
-            self.mode.put_in_known_terms(phase);
+            self.mode.reword_without_hidden_fields(phase);
         }
         Arc::new(overview)
     }
@@ -271,20 +274,20 @@ impl LabRun {
     /// Updates the list of requests and marks doomed entries and rivals. Call this after recomputing the overview.
     pub(super) fn update_fates(&mut self) {
         let fates = self.session.fates(&self.facts);
-        self.cache.requests = attempts::latest_attempts(&self.facts, &fates, RECENT_ATTEMPTS);
-        fates.add_to(Arc::make_mut(&mut self.cache.overview));
+        self.cache.client_requests = attempts::latest_attempts(&self.facts, &fates, RECENT_ATTEMPTS);
+        fates.mark_doomed_and_lost(Arc::make_mut(&mut self.cache.overview));
         self.mark_rivals();
     }
 }
 
 /// The diagram for a map: roles, links and messages, but no logs.
 pub fn map_diagram(facts: &Facts) -> Diagram {
-    map_diagram_reusing(facts, Vec::new())
+    map_diagram_reusing_labels(facts, Vec::new())
 }
 
 /// Like [`map_diagram`], but takes over the labels of the messages that the map showed one step earlier.
-pub(crate) fn map_diagram_reusing(facts: &Facts, earlier_messages: Vec<ShownMessage>) -> Diagram {
-    let mut diagram = Diagram::reusing_labels(facts, &map_show(facts), earlier_messages);
+pub(crate) fn map_diagram_reusing_labels(facts: &Facts, earlier_messages: Vec<ShownMessage>) -> Diagram {
+    let mut diagram = Diagram::reusing_message_labels(facts, &map_visibility(facts), earlier_messages);
     for (card, node) in diagram.cards.iter_mut().zip(&facts.nodes) {
         card.status = Some(node.status);
     }
@@ -292,10 +295,10 @@ pub(crate) fn map_diagram_reusing(facts: &Facts, earlier_messages: Vec<ShownMess
 }
 
 /// The fields of that diagram. A node has room for only one, such as its term.
-pub(crate) fn map_show(facts: &Facts) -> Visibility {
+pub(crate) fn map_visibility(facts: &Facts) -> Visibility {
     let mut show = Visibility {
-        clients: false,
-        names: facts.names.clone(),
+        shows_clients: false,
+        node_names: facts.names.clone(),
         ..Visibility::all(facts.profile, facts.config.nodes)
     };
     show.fields.retain(|field| field.diagram == DiagramPosition::Card);

@@ -66,7 +66,7 @@ impl Captions {
     pub fn of_script(script: &str) -> Result<(Session, Option<CommandError>, Captions), Diagnostic> {
         let mut captions = Captions::default();
         let (session, stop) =
-            Session::from_script_with(script, |line, session| captions.note(line, session))?;
+            Session::from_script_with(script, |line, session| captions.record_line(line, session))?;
 
         let steps = session.history().len();
         let stored: Vec<Passage> =
@@ -83,7 +83,7 @@ impl Captions {
     }
 
     /// Takes note of a line that the session has just run.
-    pub fn note(&mut self, line: &str, session: &Session) {
+    pub fn record_line(&mut self, line: &str, session: &Session) {
         if parse::is_blank(line) {
             return self.comments.push(line.into());
         }
@@ -143,7 +143,7 @@ impl Captions {
     }
 
     /// The moments before and after the steps that the script takes after this one, up to its next jump.
-    pub fn stretch_after(&self, moment: MomentId) -> Option<(MomentId, MomentId)> {
+    pub fn scripted_steps_after(&self, moment: MomentId) -> Option<(MomentId, MomentId)> {
         let mut passages = self.with_steps().skip_while(|passage| passage.first != moment + 1).peekable();
         let from = passages.peek()?.from;
         let mut last = from;
@@ -157,7 +157,7 @@ impl Captions {
 /// The paragraphs in some lines of comments. An empty line or comment ends a paragraph.
 pub(crate) fn paragraphs(comments: &[String]) -> Vec<String> {
     // Translations and directives are meant for lessons that are made from the script.
-    let comments = comments.iter().filter(|comment| !from_script::is_own(comment));
+    let comments = comments.iter().filter(|comment| !from_script::is_lesson_directive(comment));
     let texts: Vec<&str> = comments.map(|comment| comment.trim().trim_start_matches('#').trim()).collect();
     let paragraphs = texts.split(|text| text.is_empty()).filter(|paragraph| !paragraph.is_empty());
     paragraphs.map(|paragraph| escape_controls(&paragraph.join(" ")).into_owned()).collect()
@@ -165,7 +165,7 @@ pub(crate) fn paragraphs(comments: &[String]) -> Vec<String> {
 
 impl LabRun {
     /// Notes that a script has made the run. Returns whether it has any captions.
-    pub(crate) fn keep_captions(&mut self, mut captions: Captions) -> bool {
+    pub(crate) fn set_captions(&mut self, mut captions: Captions) -> bool {
         if captions.steps > 0 || self.session.setup().recording.is_some() {
             self.opened_run = Some(self.session.run_name());
         }
@@ -179,7 +179,7 @@ impl LabRun {
     }
 
     /// Whether the current run comes from a script or a trace.
-    pub(crate) fn is_opened_run(&self) -> bool {
+    pub(crate) fn is_from_script_or_trace(&self) -> bool {
         self.phases.captions.is_some() || self.opened_run == Some(self.session.run_name())
     }
 
@@ -193,14 +193,14 @@ impl LabRun {
     }
 
     /// At the end of a script, the way to its start, or back to the fact-check.
-    pub(crate) fn script_hint(&self) -> Option<UiText> {
+    pub(crate) fn end_of_script_hint(&self) -> Option<UiText> {
         let last = self.phases.captions.as_ref()?.with_steps().next_back()?.last;
         let key = if self.mode.is_fact_check() { "hint.claim-end" } else { "hint.script-end" };
         (self.cache.moment == last).then(|| key.into())
     }
 
     /// The number of recorded steps that one phase may take, so that it passes over no caption.
-    pub(crate) fn steps_in_caption(&self) -> u64 {
+    pub(crate) fn steps_until_next_caption(&self) -> u64 {
         let history = self.session.history();
         let passages = self.phases.captions.iter().flat_map(|captions| captions.with_steps());
         let ends = passages

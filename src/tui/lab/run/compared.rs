@@ -1,14 +1,14 @@
 //! The run that is shown beside the user's in a [comparison](crate::tui::lab::picture::comparison).
 
 use super::LabRun;
-use super::cache::{map_diagram, map_show};
+use super::cache::{map_diagram, map_visibility};
 use crate::diagram::trail::Trail;
-use crate::diagram::trail::shown::{TrailRow, Viewpoint};
-use crate::diagram::trail::unfolding::FoldedAttempt;
+use crate::diagram::trail::shown::{TrailContext, TrailRow};
+use crate::diagram::trail::unfolding::FoldedFutileAttempt;
 use crate::diagram::{Diagram, overview};
 use crate::model::overview::NodeTable;
 use crate::model::{Diagnostic, Facts, InjectedBug, UiText};
-use crate::search::exact::fate::Fates;
+use crate::search::exact::fate::WriteFates;
 use crate::session::clients::attempts::{self, AttemptRow};
 use crate::session::{CommandError, OtherRun};
 use crate::sim::history::MomentId;
@@ -24,9 +24,9 @@ pub(crate) struct ComparedRun {
     /// Its own moment.
     moment: MomentId,
     trail: Trail,
-    pub rows: Vec<Arc<TrailRow>>,
-    pub folded: Vec<FoldedAttempt>,
-    pub background: Vec<u64>,
+    pub trail_rows: Vec<Arc<TrailRow>>,
+    pub folded_attempts: Vec<FoldedFutileAttempt>,
+    pub background_message_ids: Vec<u64>,
     pub facts: Facts,
     pub diagram: Diagram,
     pub table: NodeTable,
@@ -47,7 +47,7 @@ impl LabRun {
     }
 
     /// The bug that only the other run has.
-    pub(crate) fn compared_bug(&self) -> Option<&'static InjectedBug> {
+    pub(crate) fn bug_only_in_other_run(&self) -> Option<&'static InjectedBug> {
         let other = self.compared_run.as_ref().filter(|other| matches!(other.kind, OtherRun::Bugs(_)))?;
         other.facts.injected_bugs.iter().copied().find(|bug| !self.facts.injected_bugs.contains(bug))
     }
@@ -63,28 +63,29 @@ impl LabRun {
 
         let history = twin.history();
         let moment = history.cursor();
-        let (mut trail, known_rows, known_attempts) =
-            match earlier.filter(|earlier| earlier.kind == *twin.other()) {
-                Some(unchanged) if unchanged.moment == moment => {
-                    self.compared_run = Some(unchanged);
-                    return Ok(());
-                }
-                Some(earlier) => (earlier.trail, earlier.rows, earlier.folded),
-                None => (Trail::after(history, 0).watched_after(0), Vec::new(), Vec::new()),
-            };
+        let (mut trail, known_rows, known_attempts) = match earlier
+            .filter(|earlier| earlier.kind == *twin.other())
+        {
+            Some(unchanged) if unchanged.moment == moment => {
+                self.compared_run = Some(unchanged);
+                return Ok(());
+            }
+            Some(earlier) => (earlier.trail, earlier.trail_rows, earlier.folded_attempts),
+            None => (Trail::starting_after(history, 0).drawing_all_arrivals_after(0), Vec::new(), Vec::new()),
+        };
 
         let facts = twin.facts();
-        let fates = Fates::new(history.cluster(), &facts, self.session.setup().given_state.is_empty());
+        let fates = WriteFates::new(history.cluster(), &facts, self.session.setup().given_state.is_empty());
         let requests = attempts::latest_attempts(&facts, &fates, MAX_REQUESTS);
-        trail.find_results(history, None);
-        let view = Viewpoint { history, moment, facts: &facts, show: &map_show(&facts) };
+        trail.compute_row_results(history, None);
+        let view = TrailContext { history, moment, facts: &facts, visibility: &map_visibility(&facts) };
         self.compared_run = Some(ComparedRun {
             kind: twin.other().clone(),
             moment,
-            rows: trail.last_rows(view, &known_rows),
-            folded: trail.folded_attempts(view, &known_attempts),
+            trail_rows: trail.last_rows(view, &known_rows),
+            folded_attempts: trail.folded_attempts(view, &known_attempts),
             trail,
-            background: super::trail::background_messages(history, &facts),
+            background_message_ids: super::trail::background_messages(history, &facts),
             diagram: map_diagram(&facts),
             table: overview::of(&facts).table,
             requests,

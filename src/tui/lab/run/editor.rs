@@ -43,12 +43,16 @@ impl<'a> SessionEditor<'a> {
         let line = self.session.names().text(&command);
         let mut saved_up_to = self.session.saved_position();
         let outcome = self.session.run(command, &mut |_| {})?;
-        self.record(&line, &mut saved_up_to);
+        self.record_in_journal(&line, &mut saved_up_to);
         Ok(outcome)
     }
 
     /// Runs a command of the user's, which the journal keeps as this line.
-    pub(crate) fn run_as(&mut self, command: ScriptCommand, line: &str) -> Result<Outcome, CommandError> {
+    pub(crate) fn run_journaled_as(
+        &mut self,
+        command: ScriptCommand,
+        line: &str,
+    ) -> Result<Outcome, CommandError> {
         let mut saved_up_to = self.session.saved_position();
         let begins_run = matches!(command, ScriptCommand::Cluster(_) | ScriptCommand::Reset);
         let earlier_names = self.session.names().clone();
@@ -58,15 +62,15 @@ impl<'a> SessionEditor<'a> {
         match (&outcome, earlier_state) {
             (Outcome::Done, Some(earlier_state)) => {
                 for stored_line in self.session.stored_lines(line, &earlier_state, &earlier_names) {
-                    self.record(&stored_line, &mut saved_up_to);
+                    self.record_in_journal(&stored_line, &mut saved_up_to);
                 }
             }
             (Outcome::Done, None) if begins_run => {
                 let was_browsing = self.journal.set_browsing(true);
-                self.record(line, &mut saved_up_to);
+                self.record_in_journal(line, &mut saved_up_to);
                 self.journal.set_browsing(was_browsing);
             }
-            (Outcome::Done, None) => self.record(line, &mut saved_up_to),
+            (Outcome::Done, None) => self.record_in_journal(line, &mut saved_up_to),
             (Outcome::Show(_), _) => {}
         }
         Ok(outcome)
@@ -113,7 +117,7 @@ impl<'a> SessionEditor<'a> {
     }
 
     /// Makes the run of another session the current one.
-    pub(crate) fn add_runs_of(&mut self, other: Session) -> Result<(), Diagnostic> {
+    pub(crate) fn adopt_runs_of(&mut self, other: Session) -> Result<(), Diagnostic> {
         self.session.add_runs_of(other)?;
         self.journal.start_again(&self.session.script_with_blank_runs());
         Ok(())
@@ -136,7 +140,7 @@ impl<'a> SessionEditor<'a> {
     }
 
     /// Journals the events of a command, or the command itself if it had none.
-    fn record(&mut self, line: &str, saved_up_to: &mut SavedPosition) {
+    fn record_in_journal(&mut self, line: &str, saved_up_to: &mut SavedPosition) {
         let event_lines = self.session.lines_since(saved_up_to);
         if event_lines.is_empty() {
             self.journal().record(line);

@@ -1,7 +1,7 @@
 //! Decides what the last key did. No other part of the lab chooses a step to be about.
 //!
 //! A key may take many steps, and the last is often a side issue, such as a vote that is no longer needed. The
-//! [`Narration`] has the words about them, and the one step that those words lead with:
+//! [`KeyNarration`] has the words about them, and the one step that those words lead with:
 //!
 //! | Part of the screen | What it reads |
 //! |---|---|
@@ -20,13 +20,13 @@ use std::sync::Arc;
 
 /// What a key did.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Narration {
+pub(crate) struct KeyNarration {
     /// The moment at which it began.
-    pub from: MomentId,
+    pub start_moment: MomentId,
     /// `None` at the start of a run.
     told: Option<Arc<Told>>,
     /// The steps of a phase that have delivered or dropped the messages which were in flight when the key was pressed.
-    pub ended_flights: Vec<u64>,
+    pub steps_ending_earlier_messages: Vec<u64>,
     /// The descriptions of the other steps that the words cover. The trail takes them, which saves it a replay.
     pub other_descriptions: Vec<StepDescription>,
 }
@@ -39,42 +39,48 @@ struct Told {
 }
 
 /// How the run has come to its current step.
-pub(crate) enum Arrival {
+pub(crate) enum ReachedBy {
     /// By a command that began at this moment. It may have gone back, or to another branch.
     Command(MomentId),
     /// By a phase of this many steps. Heartbeats may lie between `from` and the phase.
     Phase { from: MomentId, steps: usize },
     /// By one step of playback.
-    PlayedStep,
+    PlaybackStep,
     /// By heartbeats during playback, which leave the words as they are.
-    Routine,
+    PlaybackHeartbeats,
     /// By returning to a screen that was shown before.
-    Return(Narration),
+    Return(KeyNarration),
 }
 
-impl Narration {
-    fn new(from: MomentId, explained: Option<(Explanation, Vec<StepDescription>)>) -> Narration {
+impl KeyNarration {
+    fn new(start_moment: MomentId, explained: Option<(Explanation, Vec<StepDescription>)>) -> KeyNarration {
         let (explanation, mut descriptions) = explained.unwrap_or_default();
-        let main =
-            descriptions.iter().position(|description| Some(description.step.number) == explanation.step);
+        let main = descriptions
+            .iter()
+            .position(|description| Some(description.step.number) == explanation.main_step);
         let told = main.map(|main| Arc::new(Told { explanation, account: descriptions.remove(main) }));
-        Narration { from, told, ended_flights: Vec::new(), other_descriptions: descriptions }
+        KeyNarration {
+            start_moment,
+            told,
+            steps_ending_earlier_messages: Vec::new(),
+            other_descriptions: descriptions,
+        }
     }
 
     /// For a step that no key has led to: the latest news after step number `after`, as if a key had just played it.
-    pub(super) fn of_latest_news(history: &History, after: u64) -> Narration {
-        let news = Explanation::of_latest_news(history, after);
+    pub(super) fn of_latest_news(history: &History, after: u64) -> KeyNarration {
+        let news = Explanation::of_latest_non_idle_step(history, after);
         let first_step = news.as_ref().map_or(0, |(explanation, _)| explanation.first_step);
-        Narration::new(
+        KeyNarration::new(
             Timeline::of(history).moment_id(first_step.saturating_sub(1)).unwrap_or_default(),
             news,
         )
     }
 
     /// The same for a key that has played a phase. Its words may pass over messages that the user has seen in flight.
-    fn of_phase(self, history: &History) -> Narration {
+    fn of_phase(self, history: &History) -> KeyNarration {
         let timeline = Timeline::of(history);
-        let began = history.depth(self.from);
+        let began = history.depth(self.start_moment);
         let ends_flight = |step: &u64| {
             let is_end = timeline
                 .moment(*step)
@@ -82,8 +88,9 @@ impl Narration {
             is_end && timeline.message(*step).is_some_and(|message| message.sent_in_step() <= began)
         };
 
-        let ended_flights = (began + 1..=timeline.current_step_number()).filter(ends_flight).collect();
-        Narration { ended_flights, ..self }
+        let steps_ending_earlier_messages =
+            (began + 1..=timeline.current_step_number()).filter(ends_flight).collect();
+        KeyNarration { steps_ending_earlier_messages, ..self }
     }
 
     pub fn description(&self) -> Option<&StepDescription> {
@@ -102,8 +109,8 @@ impl LabRun {
         let Some(mut told) = self.cache.narration.told.take() else { return };
         if self.mode.task().is_some() {
             let explanation = &mut Arc::make_mut(&mut told).explanation;
-            for sentence in explanation.sentences.iter_mut().chain(&mut explanation.gist) {
-                self.mode.put_in_known_terms(&mut sentence.text);
+            for sentence in explanation.sentences.iter_mut().chain(&mut explanation.short_main_sentence) {
+                self.mode.reword_without_hidden_fields(&mut sentence.text);
             }
         }
         self.cache.narration.told = Some(told);
@@ -113,7 +120,7 @@ impl LabRun {
     pub fn explanation_texts(&self) -> Vec<UiText> {
         let Some(explanation) = self.shown_explanation() else { return Vec::new() };
         let sentences = explanation.sentences.iter().map(|sentence| &sentence.text);
-        sentences.chain(&self.cache.trail.undrawn).cloned().collect()
+        sentences.chain(&self.cache.trail.undrawn_message_sentences).cloned().collect()
     }
 
     /// The step that the words lead with, unless an animation has yet to reach it.
@@ -127,33 +134,38 @@ impl LabRun {
 
     /// Call this while the cache still has the step that was shown before. `shown` are that step's facts, unless they
     /// belong to another run.
-    pub(super) fn narrate(&self, arrival: Arrival, shown: Option<&Facts>) -> Narration {
+    pub(super) fn narrate(&self, arrival: ReachedBy, shown: Option<&Facts>) -> KeyNarration {
         let history = self.session.history();
         let earlier = &self.cache.narration;
-        let with_earlier_words =
-            || Narration { from: self.cache.moment, ended_flights: Vec::new(), ..earlier.clone() };
+        let with_earlier_words = || KeyNarration {
+            start_moment: self.cache.moment,
+            steps_ending_earlier_messages: Vec::new(),
+            ..earlier.clone()
+        };
 
         match (arrival, shown) {
-            (Arrival::Return(narration), _) => narration,
-            (Arrival::Phase { from, steps }, _) if steps > 0 => {
-                Narration::new(from, Explanation::with_descriptions(history, steps)).of_phase(history)
+            (ReachedBy::Return(narration), _) => narration,
+            (ReachedBy::Phase { from, steps }, _) if steps > 0 => {
+                KeyNarration::new(from, Explanation::with_descriptions(history, steps)).of_phase(history)
             }
-            (_, None) => Narration::of_latest_news(history, 0),
+            (_, None) => KeyNarration::of_latest_news(history, 0),
             _ if history.cursor() == self.cache.moment => earlier.clone(),
-            (Arrival::Routine, _) => with_earlier_words(),
-            (Arrival::PlayedStep, Some(shown)) => {
+            (ReachedBy::PlaybackHeartbeats, _) => with_earlier_words(),
+            (ReachedBy::PlaybackStep, Some(shown)) => {
                 let narration = self.narrate_command(self.cache.moment, shown);
                 let is_idle = narration
                     .description()
-                    .is_some_and(|description| description.is_idle(&Timeline::of(history)));
+                    .is_some_and(|description| description.is_idle_heartbeat(&Timeline::of(history)));
                 if is_idle && earlier.told.is_some() { with_earlier_words() } else { narration }
             }
-            (Arrival::Phase { from, .. }, Some(shown)) => self.narrate_command(from, shown).of_phase(history),
-            (Arrival::Command(from), Some(shown)) => self.narrate_command(from, shown),
+            (ReachedBy::Phase { from, .. }, Some(shown)) => {
+                self.narrate_command(from, shown).of_phase(history)
+            }
+            (ReachedBy::Command(from), Some(shown)) => self.narrate_command(from, shown),
         }
     }
 
-    fn narrate_command(&self, from: MomentId, shown: &Facts) -> Narration {
+    fn narrate_command(&self, from: MomentId, shown: &Facts) -> KeyNarration {
         let history = self.session.history();
         let cursor = history.cursor();
         let is_single_step =
@@ -163,19 +175,19 @@ impl LabRun {
             // The facts on the screen save a replay.
             let scene = StepContext {
                 history,
-                previous: from,
+                moment_before: from,
                 step,
-                earlier: &shown.safety,
-                cluster: history.cluster(),
+                safety_before: &shown.safety,
+                cluster_after: history.cluster(),
             };
             let descriptions = vec![StepDescription::of(&scene)];
-            Narration::new(from, Some((Explanation::of(&descriptions, &scene), descriptions)))
+            KeyNarration::new(from, Some((Explanation::of(&descriptions, &scene), descriptions)))
         } else if let Some(phase) = self.phases.played.get(&cursor) {
             phase.narration.clone()
         } else if history.is_ancestor(from, cursor) {
-            Narration { from, ..Narration::of_latest_news(history, history.depth(from)) }
+            KeyNarration { start_moment: from, ..KeyNarration::of_latest_news(history, history.depth(from)) }
         } else {
-            Narration::of_latest_news(history, history.depth(cursor).saturating_sub(1))
+            KeyNarration::of_latest_news(history, history.depth(cursor).saturating_sub(1))
         }
     }
 

@@ -10,22 +10,22 @@ pub(crate) const SLOW_LATENCY: TimeRange = TimeRange(400, 400);
 
 impl LabRun {
     /// The percentage of messages that the network loses.
-    pub fn loss(&self) -> u8 {
+    pub fn loss_percent(&self) -> u8 {
         self.session.cluster().loss_percent()
     }
 
     /// Whether no link is cut, slow or lossy.
-    pub(crate) fn is_network_whole(&self) -> bool {
-        !self.facts.has_cuts() && self.facts.slow_links.is_empty() && self.loss() == 0
+    pub(crate) fn is_network_healthy(&self) -> bool {
+        !self.facts.has_cuts() && self.facts.slow_links.is_empty() && self.loss_percent() == 0
     }
 
     /// Whether the link from one node to another has been given its own latency.
-    pub fn is_slow(&self, from: NodeId, to: NodeId) -> bool {
+    pub fn is_link_slow(&self, from: NodeId, to: NodeId) -> bool {
         self.facts.is_slow(from, to)
     }
 
     /// If a phase is a timeout that came before its node's messages on slow links, says how far those still have to go.
-    pub(crate) fn overtaken_by(&self, phase: &[Step]) -> Option<UiText> {
+    pub(crate) fn early_timeout_remark(&self, phase: &[Step]) -> Option<UiText> {
         let [timeout @ Step { event: Event::Timeout(node, ..), .. }] = phase else { return None };
         let (before, _) = timeout.before_and_after.as_ref()?;
         let drives_round =
@@ -40,7 +40,10 @@ impl LabRun {
             } else {
                 message.from() == *node && drives_round(before) && self.facts.can_deliver(message.to(), *node)
             };
-            was_under_way && is_awaited && self.arrives(flight) && self.is_slow(message.from(), message.to())
+            was_under_way
+                && is_awaited
+                && self.will_arrive(flight)
+                && self.is_link_slow(message.from(), message.to())
         });
         let first_due = overtaken.map(|flight| flight.due).min()?;
         Some(UiText::plain("notice.overtaken").with("time", first_due - timeout.time))
@@ -49,11 +52,11 @@ impl LabRun {
     /// Restores cut and slow links and ends the loss, as far as the lesson allows. `heal` alone restores only cut links.
     pub(crate) fn heal_command(&self) -> ScriptCommand {
         let heal = Event::Heal(None);
-        let is_allowed = |event: &Event| self.mode.forbidden(&event.clone().into()).is_none();
+        let is_allowed = |event: &Event| self.mode.why_forbidden(&event.clone().into()).is_none();
 
         let mut events: Vec<Event> =
             self.facts.slow_link_selections().into_iter().map(|ends| Event::SetLatency(ends, None)).collect();
-        if self.loss() > 0 {
+        if self.loss_percent() > 0 {
             events.push(Event::SetLoss(0));
         }
         events.retain(is_allowed);

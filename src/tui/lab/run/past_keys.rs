@@ -1,25 +1,25 @@
 //! What the user's past keys have done, as the hints and the footer need to know. Nothing here changes the run.
 
 use super::LabRun;
-use super::undo::Checkpoint;
+use super::undo::UndoPoint;
 use crate::model::Event;
 use crate::sim::history::MomentId;
 use std::iter::successors;
 
 impl LabRun {
-    /// The [intervention](Checkpoint::intervention) of the key that `u` would undo.
+    /// The [intervention](UndoPoint::intervention) of the key that `u` would undo.
     pub(crate) fn last_intervention(&self) -> Option<MomentId> {
-        self.undo_stack.checkpoints.last()?.intervention
+        self.undo_stack.undo_points.last()?.intervention
     }
 
     /// What the user last did in this run, other than stepping through it.
     pub(crate) fn last_user_action(&self) -> Option<&Event> {
         let history = self.session.history();
-        let latest_first = self.undo_stack.checkpoints.iter().rev();
+        let latest_first = self.undo_stack.undo_points.iter().rev();
         let in_this_run =
-            latest_first.take_while(|checkpoint| checkpoint.position.is_in_run_of(&self.session));
+            latest_first.take_while(|undo_point| undo_point.position.is_in_run_of(&self.session));
         let on_path = in_this_run
-            .filter_map(|checkpoint| checkpoint.intervention)
+            .filter_map(|undo_point| undo_point.intervention)
             .filter(|moment| *moment <= history.len() && history.is_ancestor(*moment, history.cursor()));
 
         let mut events = on_path.filter_map(|moment| Some(&history.moment(moment)?.event));
@@ -28,7 +28,7 @@ impl LabRun {
 
     /// Whether the last key went back a single step.
     pub(crate) fn has_stepped_back(&self) -> bool {
-        let Some(Checkpoint { position, .. }) = self.undo_stack.checkpoints.last() else { return false };
+        let Some(UndoPoint { position, .. }) = self.undo_stack.undo_points.last() else { return false };
         let history = self.session.history();
         position.is_in_run_of(&self.session)
             && history.moment(position.moment).is_some_and(|step| step.parent == history.cursor())
@@ -37,11 +37,11 @@ impl LabRun {
     /// The last step that the lab has taken for the user: before it opened, or to prepare a situation.
     fn last_prepared_step(&self) -> MomentId {
         if let Some(situation) = self.phases.situation {
-            return situation.start;
+            return situation.learner_joins_at;
         }
-        match self.undo_stack.checkpoints.first() {
-            None if self.is_stock => self.session.history().cursor(),
-            Some(first) if self.is_stock && first.position.is_in_run_of(&self.session) => {
+        match self.undo_stack.undo_points.first() {
+            None if self.is_default_run => self.session.history().cursor(),
+            Some(first) if self.is_default_run && first.position.is_in_run_of(&self.session) => {
                 first.position.moment
             }
             _ => 0,
@@ -49,7 +49,7 @@ impl LabRun {
     }
 
     /// Whether the way to the current step has one that was not prepared. Choosing bugs does not count.
-    pub(crate) fn has_users_step(&self) -> bool {
+    pub(crate) fn has_step_by_user(&self) -> bool {
         let history = self.session.history();
         let last_prepared = self.last_prepared_step();
 
@@ -59,14 +59,16 @@ impl LabRun {
     }
 
     /// Whether `u` leads from a story back to the run from which it was opened.
-    pub(crate) fn can_leave_story(&self) -> bool {
-        self.is_watching() && self.undo_stack.checkpoints.iter().any(|checkpoint| !checkpoint.is_in_story)
+    pub(crate) fn can_undo_out_of_bug_story(&self) -> bool {
+        self.is_in_bug_story()
+            && self.undo_stack.undo_points.iter().any(|undo_point| !undo_point.is_in_bug_story)
     }
 
     /// Whether `u` leads from a story to a run in which the user has taken a step.
-    pub(crate) fn returns_to_users_run(&self) -> bool {
-        let outside_story = || self.undo_stack.checkpoints.iter().rfind(|checkpoint| !checkpoint.is_in_story);
-        self.is_watching() && outside_story().is_some_and(|checkpoint| checkpoint.has_users_step)
+    pub(crate) fn undo_returns_to_users_run(&self) -> bool {
+        let outside_story =
+            || self.undo_stack.undo_points.iter().rfind(|undo_point| !undo_point.is_in_bug_story);
+        self.is_in_bug_story() && outside_story().is_some_and(|undo_point| undo_point.has_step_by_user)
     }
 
     /// The number of recorded steps ahead.

@@ -9,11 +9,11 @@ use crate::model::{AnyInFlight, Event, Facts, MessageId, NodeFacts, NodeId};
 use crate::sim::history::timeline::Timeline;
 use crate::sim::{Simulation, Step};
 use crate::tui::lab::panes::Target;
-use crate::tui::list::by_row;
+use crate::tui::list::sorted_as_drawn;
 use std::collections::BTreeMap;
 
 /// The number of events that are searched for an important change.
-pub const MAX_EVENTS: u64 = 300;
+pub const MAX_LOOKAHEAD_EVENTS: u64 = 300;
 
 /// The sort key of a pending event. Earlier fields matter more.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -32,7 +32,7 @@ impl Order {
 
 impl LabRun {
     /// Whether a message will arrive when it is due.
-    pub fn arrives(&self, flight: &AnyInFlight) -> bool {
+    pub fn will_arrive(&self, flight: &AnyInFlight) -> bool {
         self.facts.can_arrive(flight)
     }
 
@@ -58,7 +58,7 @@ impl LabRun {
         for node in self.facts.nodes.iter().filter(|node| node.up) {
             for (index, (_, due)) in node.timers.iter().enumerate() {
                 let order = Order { is_held: false, is_stuck: false, due: *due };
-                pending.push((order, Target::Timer(node.id, index)));
+                pending.push((order, Target::Timer { node: node.id, index }));
             }
         }
 
@@ -77,16 +77,16 @@ impl LabRun {
         };
 
         let down = self.facts.down();
-        by_row(self.pending_events(), message_of, |message| {
-            !self.mode.is_exercise() && message.is_minor(&self.cache.trail.background, down)
+        sorted_as_drawn(self.pending_events(), message_of, |message| {
+            !self.mode.is_exercise() && message.is_background(&self.cache.trail.background_message_ids, down)
         })
     }
 
     /// The message or the timer of the next step. After going back, that is the recorded one.
     pub(crate) fn upcoming_event(&self) -> Option<Target> {
-        match self.recorded_events().next() {
+        match self.recorded_events_ahead().next() {
             Some(event) => self.target_of(event),
-            None => self.overtaking_message().or_else(|| self.next_scheduled()),
+            None => self.message_to_deliver_early().or_else(|| self.next_scheduled()),
         }
     }
 
@@ -100,11 +100,11 @@ impl LabRun {
     fn target_of(&self, event: &Event) -> Option<Target> {
         let Event::Timeout(node, timer, _) = event else { return event.message().map(Target::Message) };
         let index = self.facts.node(*node)?.timers.iter().position(|(running, _)| running == timer)?;
-        Some(Target::Timer(*node, index))
+        Some(Target::Timer { node: *node, index })
     }
 
     /// The events of this branch after the current step, as far as they would be replayed.
-    pub(crate) fn recorded_events(&self) -> impl Iterator<Item = &Event> {
+    pub(crate) fn recorded_events_ahead(&self) -> impl Iterator<Item = &Event> {
         let timeline = Timeline::of(self.session.history());
         let next_step = timeline.current_step_number() + 1;
         (next_step..next_step + self.steps_to_replay())
@@ -113,36 +113,38 @@ impl LabRun {
 
     /// Of the messages that can arrive, the one that is due first.
     pub(crate) fn first_arriving(&self) -> Option<Target> {
-        let arriving = self.facts.messages.iter().filter(|flight| self.arrives(flight));
+        let arriving = self.facts.messages.iter().filter(|flight| self.will_arrive(flight));
         arriving.min_by_key(|flight| flight.due).map(|flight| Target::Message(flight.message.id()))
     }
 
     /// The message that `space` delivers in place of the event that is due next: a heartbeat timer, or a message that
     /// cannot arrive. A message must not escape a slow or lossy link that way.
-    pub(crate) fn overtaking_message(&self) -> Option<Target> {
+    pub(crate) fn message_to_deliver_early(&self) -> Option<Target> {
         let (next, _) = self.session.cluster().next_event()?;
         if matches!(next, Event::Timeout(_, timer, _) if timer.is_heartbeat) {
             let mut messages = self.pending_events().into_iter();
-            return messages.find(|target| self.can_arrive(*target) && !self.is_hindered(*target));
+            return messages
+                .find(|target| self.can_arrive(*target) && !self.will_be_delayed_or_lost(*target));
         }
 
         if !self.is_blocked(self.target_of(&next)?) {
             return None;
         }
-        self.first_arriving().filter(|target| !self.is_hindered(*target))
+        self.first_arriving().filter(|target| !self.will_be_delayed_or_lost(*target))
     }
 
     /// Whether this is a message that is neither held nor blocked.
     fn can_arrive(&self, target: Target) -> bool {
         let Target::Message(id) = target else { return false };
-        self.in_flight(id).is_some_and(|flight| self.arrives(flight))
+        self.in_flight(id).is_some_and(|flight| self.will_arrive(flight))
     }
 
     /// Whether this is a message that the network will delay or lose, unless the user picks it.
-    pub(crate) fn is_hindered(&self, target: Target) -> bool {
+    pub(crate) fn will_be_delayed_or_lost(&self, target: Target) -> bool {
         let Target::Message(id) = target else { return false };
-        let is_slow =
-            self.in_flight(id).is_some_and(|flight| self.is_slow(flight.message.from(), flight.message.to()));
+        let is_slow = self
+            .in_flight(id)
+            .is_some_and(|flight| self.is_link_slow(flight.message.from(), flight.message.to()));
         is_slow || self.session.cluster().will_lose(id)
     }
 
@@ -153,7 +155,7 @@ impl LabRun {
     }
 
     /// The messages that a node sent to others before it went down, as long as one of them can still arrive.
-    pub(crate) fn left_in_flight(&self, node: NodeId) -> Vec<MessageId> {
+    pub(crate) fn in_flight_from_down_node(&self, node: NodeId) -> Vec<MessageId> {
         if !self.facts.down().contains(node) {
             return Vec::new();
         }
@@ -165,13 +167,13 @@ impl LabRun {
     }
 
     /// The event for a message or timer. A message that cannot arrive is lost.
-    pub fn event(&self, target: Target) -> Option<Event> {
+    pub fn event_for(&self, target: Target) -> Option<Event> {
         match target {
             Target::Message(id) => {
                 let arrives = self.is_reachable(self.in_flight(id)?);
                 Some(if arrives { Event::Deliver(id) } else { Event::Drop(id) })
             }
-            Target::Timer(node, index) => {
+            Target::Timer { node, index } => {
                 let (timer, _) = self.facts.node(node)?.timers.get(index)?;
                 // An injected bug may let the node name a leader when its timer fires.
                 let named_leader = self.session.cluster().timeout_choices(timer).iter().next();
@@ -189,15 +191,15 @@ pub(crate) fn message_order(facts: &Facts) -> Vec<MessageId> {
     flights.iter().map(|flight| flight.message.id()).collect()
 }
 
-/// Whether the schedule leads to a significant change within [`MAX_EVENTS`] events.
-pub fn has_change_ahead(present: &dyn Simulation) -> bool {
+/// Whether the schedule leads to a significant change within [`MAX_LOOKAHEAD_EVENTS`] events.
+pub fn has_important_change_ahead(present: &dyn Simulation) -> bool {
     let term = highest_term(&present.facts());
     let mut simulation = present.fork();
 
-    for _ in 0..MAX_EVENTS {
+    for _ in 0..MAX_LOOKAHEAD_EVENTS {
         let Some((event, time)) = simulation.next_event() else { break };
         let Ok(step) = simulation.apply(&event, time) else { break };
-        if is_change(&step, term) {
+        if is_important_change(&step, term) {
             return true;
         }
     }
@@ -211,7 +213,7 @@ pub fn highest_term(facts: &Facts) -> u64 {
 
 /// Whether an event is important, and not just a heartbeat or a vote: it changes a role, a log or the committed
 /// entries, or starts a new term. In protocols without a log, any change on disk counts.
-pub fn is_change(step: &Step, highest_term: u64) -> bool {
+pub fn is_important_change(step: &Step, highest_term: u64) -> bool {
     if !step.violations.is_empty() {
         return true;
     }

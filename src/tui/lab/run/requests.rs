@@ -13,42 +13,42 @@ const MAX_WAITING_WRITES: usize = 3;
 pub struct Recipient {
     pub node: NodeId,
     /// The selected node, if it would not serve the request.
-    pub unable: Option<NodeId>,
+    pub selected_but_unable: Option<NodeId>,
 }
 
 /// Whether a node would take a request now.
-pub(crate) fn serves(node: &NodeFacts) -> bool {
+pub(crate) fn serves_requests(node: &NodeFacts) -> bool {
     node.up && !node.paused && !(node.profile.refuses_requests)(node)
 }
 
 impl LabRun {
     /// A request with the next unused value.
     pub(crate) fn request_to(&self, node: NodeId) -> Event {
-        Event::Request(node, self.next_value().as_str().into())
+        Event::Request(node, self.next_unused_value().as_str().into())
     }
 
     /// The node that a well-informed client would ask: the leader, or else the first one that serves requests.
-    pub(crate) fn server(&self) -> Option<NodeId> {
+    pub(crate) fn serving_node(&self) -> Option<NodeId> {
         let leader = self.facts.newest_leader().into_iter();
-        leader.chain(&self.facts.nodes).find(|node| serves(node)).map(|node| node.id)
+        leader.chain(&self.facts.nodes).find(|node| serves_requests(node)).map(|node| node.id)
     }
 
     /// The selected node if it serves requests, and otherwise one that does, if there is any.
-    pub fn recipient(&self, selected: NodeId) -> Recipient {
+    pub fn request_recipient(&self, selected: NodeId) -> Recipient {
         // An acceptor cannot be asked at all, so it is not offered as an alternative.
         let proposers = self.facts.config.proposers();
         if !proposers.contains(selected)
             && let Some(proposer) =
-                self.server().or(proposers.iter().min_by_key(|node| self.facts.down().contains(*node)))
+                self.serving_node().or(proposers.iter().min_by_key(|node| self.facts.down().contains(*node)))
         {
-            return Recipient { node: proposer, unable: None };
+            return Recipient { node: proposer, selected_but_unable: None };
         }
 
         // A lesson's task may be about a request that is rejected.
-        if self.mode.is_exercise() || self.facts.node(selected).is_some_and(serves) {
-            return Recipient { node: selected, unable: None };
+        if self.mode.is_exercise() || self.facts.node(selected).is_some_and(serves_requests) {
+            return Recipient { node: selected, selected_but_unable: None };
         }
-        Recipient { node: self.server().unwrap_or(selected), unable: Some(selected) }
+        Recipient { node: self.serving_node().unwrap_or(selected), selected_but_unable: Some(selected) }
     }
 
     /// Whether this kind of run can have automatic writes.
@@ -64,7 +64,7 @@ impl LabRun {
             return None;
         }
 
-        let server = self.server()?;
+        let server = self.serving_node()?;
         if self.facts.has_traffic(server) || self.awaits_confirmation(server) || self.has_backlog(server) {
             return None;
         }
@@ -90,14 +90,14 @@ impl LabRun {
     }
 
     /// The move that a hint has offered in this state.
-    pub(crate) fn offered_move(&self) -> Option<&Event> {
+    pub(crate) fn hinted_move(&self) -> Option<&Event> {
         let (moment, event) = self.mode.mission()?.offered_move.as_ref()?;
         (*moment == self.session.history().cursor()).then_some(event)
     }
 
     /// In a mission, the value that a hint has offered, or else an unused one that suits the lesson.
     pub(super) fn unused_story_value(&self) -> Option<String> {
-        match self.offered_move() {
+        match self.hinted_move() {
             Some(Event::Request(_, value)) => Some(value.to_string()),
             _ => self.unused_lesson_value(),
         }
@@ -105,6 +105,6 @@ impl LabRun {
 
     pub(crate) fn unused_lesson_value(&self) -> Option<String> {
         let task = self.mode.task().filter(|_| self.mode.mission().is_some())?;
-        task.lesson.unused_value(task.index, &self.facts)
+        task.lesson.unsent_client_value(task.index, &self.facts)
     }
 }

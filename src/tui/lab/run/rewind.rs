@@ -1,4 +1,4 @@
-//! Where a mission was rewound from. Rewinding replaces the lab, so no [`Checkpoint`](super::undo::Checkpoint)
+//! Where a mission was rewound from. Rewinding replaces the lab, so no [`UndoPoint`](super::undo::UndoPoint)
 //! leads back.
 
 use super::LabRun;
@@ -11,12 +11,12 @@ impl LabRun {
     }
 
     /// Whether every key since the last rewind has been undone.
-    pub(crate) fn has_rewind_to_undo(&self) -> bool {
+    pub(crate) fn can_undo_rewind(&self) -> bool {
         !self.undo_stack.rewinds.is_empty() && !self.has_key_to_undo() && self.is_at_start_of_mission()
     }
 
     /// Notes the step that a rewind is about to leave.
-    pub(crate) fn note_rewind(&mut self, runner: &Runner) {
+    pub(crate) fn record_rewind(&mut self, runner: &Runner) {
         if !self.is_at_start_of_mission() {
             self.undo_stack.rewinds.push(runner.bookmark(Some(&self.session)));
         }

@@ -1,15 +1,15 @@
-//! Whether the run is a [story](crate::tui::lab::story) or a [`Trial`], and how far it has come.
+//! Whether the run is a [story](crate::tui::lab::story) or a [`BugTrial`], and how far it has come.
 
 use super::LabRun;
 use crate::model::{UiText, Violation};
 use crate::session::situations::{self, Situation};
 use crate::tui::lab::story::BugStory;
 use crate::tui::lab::story::featured::{self, FeaturedBug};
-use crate::tui::lab::story::trial::Trial;
+use crate::tui::lab::story::trial::BugTrial;
 
 impl LabRun {
     /// Makes this the story of the current run, whose trail then keeps all rows.
-    pub(crate) fn set_story(&mut self, story: BugStory) {
+    pub(crate) fn set_bug_story(&mut self, story: BugStory) {
         self.stories.opened.retain(|earlier| earlier.run != story.run);
         self.stories.opened.push(story);
         self.find_story();
@@ -26,13 +26,13 @@ impl LabRun {
     /// The story in the current run, wherever the user is.
     pub(super) fn story_of_run(&self) -> Option<&BugStory> {
         let story = self.stories.opened.get(self.stories.current?)?;
-        let is_in_history =
-            self.cache.start == self.session.run_generation() && story.end <= self.session.history().len();
+        let is_in_history = self.cache.runs_started == self.session.run_generation()
+            && story.end <= self.session.history().len();
         is_in_history.then_some(story)
     }
 
     /// The story, while the current step is a part of it.
-    pub fn story(&self) -> Option<&BugStory> {
+    pub fn bug_story(&self) -> Option<&BugStory> {
         let history = self.session.history();
         self.story_of_run().filter(|story| {
             history.is_ancestor(history.cursor(), story.end)
@@ -40,11 +40,11 @@ impl LabRun {
         })
     }
 
-    pub(crate) fn is_watching(&self) -> bool {
-        self.story().is_some()
+    pub(crate) fn is_in_bug_story(&self) -> bool {
+        self.bug_story().is_some()
     }
 
-    pub(crate) fn has_seen_story(&self) -> bool {
+    pub(crate) fn has_seen_bug_story(&self) -> bool {
         !self.stories.opened.is_empty()
     }
 
@@ -54,9 +54,9 @@ impl LabRun {
     }
 
     /// The one violation that the screen names: that of the story's guarantee, or else the latest.
-    pub(crate) fn named_violation(&self) -> Option<&Violation> {
+    pub(crate) fn shown_violation(&self) -> Option<&Violation> {
         let violations = &self.facts.safety.violations;
-        let guarantee = self.story().and_then(|story| story.subject.guarantee);
+        let guarantee = self.bug_story().and_then(|story| story.subject.violated_guarantee);
         violations.iter().find(|violation| Some(violation.guarantee) == guarantee).or(violations.last())
     }
 
@@ -86,7 +86,7 @@ impl LabRun {
     }
 
     /// What to press next in a story.
-    pub(crate) fn story_hint(&self, story: &BugStory) -> UiText {
+    pub(crate) fn bug_story_hint(&self, story: &BugStory) -> UiText {
         let step = self.facts.step;
         if step < story.last_step {
             let is_before_failure = self.facts.safety.violations.is_empty();
@@ -95,11 +95,11 @@ impl LabRun {
             return UiText::plain(key).with("step", step);
         }
 
-        UiText::plain(match (story.has_correct_version(), self.can_leave_story()) {
-            (true, true) if self.returns_to_users_run() => "hint.correct-or-return",
+        UiText::plain(match (story.has_correct_version(), self.can_undo_out_of_bug_story()) {
+            (true, true) if self.undo_returns_to_users_run() => "hint.correct-or-return",
             (true, true) => "hint.correct-or-leave",
             (true, false) => "hint.correct",
-            (false, true) if self.returns_to_users_run() => "hint.watched-return",
+            (false, true) if self.undo_returns_to_users_run() => "hint.watched-return",
             (false, true) => "hint.watched-leave",
             (false, false) => "hint.watched",
         })
@@ -107,20 +107,20 @@ impl LabRun {
 
     /// What `→` says at the violation that ends a story. It stops there, so that the picture stays on the screen.
     pub(crate) fn violation_advice(&self) -> Option<UiText> {
-        let is_at_end = self.facts.step == self.story()?.last_step;
-        (is_at_end && self.named_violation().is_some()).then(|| "phase.violated".into())
+        let is_at_end = self.facts.step == self.bug_story()?.last_step;
+        (is_at_end && self.shown_violation().is_some()).then(|| "phase.violated".into())
     }
 
     /// The trial that the current run is, until the user fixes its bug or adds another.
-    pub(crate) fn trial(&self) -> Option<&Trial> {
+    pub(crate) fn bug_trial(&self) -> Option<&BugTrial> {
         let trial = self.stories.trials.iter().find(|trial| trial.setup == *self.session.setup())?;
         // The story of a timer bug is the same run, beside a correct one.
         let is_story = self.compared_run.is_some() && self.timer_bug_situation().is_some();
         (trial.setup.injected_bugs == self.facts.injected_bugs && !is_story).then_some(trial)
     }
 
-    pub(crate) fn has_played_trial(&self) -> bool {
+    pub(crate) fn has_played_bug_trial(&self) -> bool {
         let is_trial = self.stories.trials.iter().any(|trial| trial.setup == *self.session.setup());
-        is_trial && self.has_users_step()
+        is_trial && self.has_step_by_user()
     }
 }

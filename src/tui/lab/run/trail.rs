@@ -1,9 +1,9 @@
 //! Keeps the lab's [trail](crate::diagram::trail) up to date.
 
 use super::LabRun;
-use super::cache::{ShownTrail, map_show};
-use crate::diagram::trail::shown::Viewpoint;
-use crate::diagram::trail::{Trail, has_foreground};
+use super::cache::{ShownTrail, map_visibility};
+use crate::diagram::trail::shown::TrailContext;
+use crate::diagram::trail::{Trail, has_non_heartbeat_in_flight};
 use crate::explain::step::{answers_heartbeat, belongs_to_heartbeat};
 use crate::model::{AnyEnvelope, Event, Facts, NodeSet, UiText};
 use crate::protocol::classify;
@@ -12,17 +12,17 @@ use crate::sim::history::{History, MomentId};
 use std::sync::Arc;
 
 /// An empty trail that will keep all rows of a story, and draw its marked step even if that changes nothing.
-pub(crate) fn story_trail(history: &History, end: MomentId, marked_step: Option<u64>) -> Trail {
+pub(crate) fn bug_story_trail(history: &History, end: MomentId, marked_step: Option<u64>) -> Trail {
     let marked = marked_step.and_then(|step| history.moment_at(history.branch_of(end), step));
-    let trail = Trail::after(history, 0).including(Vec::from_iter(marked));
+    let trail = Trail::starting_after(history, 0).also_drawing(Vec::from_iter(marked));
     // A story's picture has no messages in flight, but the user may play on after it.
-    trail.showing_at_least(history.depth(end) as usize).watched_after(history.depth(end))
+    trail.with_min_rows(history.depth(end) as usize).drawing_all_arrivals_after(history.depth(end))
 }
 
 /// The numbers of the heartbeats in flight and of the replies to them, unless no other message can arrive.
 pub(crate) fn background_messages(history: &History, facts: &Facts) -> Vec<u64> {
     let timeline = Timeline::of(history);
-    if !has_foreground(facts, &timeline) {
+    if !has_non_heartbeat_in_flight(facts, &timeline) {
         return Vec::new();
     }
 
@@ -51,8 +51,8 @@ impl LabRun {
     pub(super) fn reset_trail(&mut self) {
         let history = self.session.history();
         self.trail = match self.story_of_run() {
-            Some(story) => story_trail(history, story.end, story.marked_step),
-            None => Trail::of_lab(history, 0).watched_after(0),
+            Some(story) => bug_story_trail(history, story.end, story.decisive_step),
+            None => Trail::for_lab(history, 0).drawing_all_arrivals_after(0),
         };
         self.cache.trail = ShownTrail::default();
     }
@@ -61,26 +61,29 @@ impl LabRun {
     pub(crate) fn update_trail(&mut self) {
         let history = self.session.history();
         let moment = history.cursor();
-        let recent_after = history.depth(self.cache.narration.from);
+        let recent_after = history.depth(self.cache.narration.start_moment);
 
         // In a story or beside another run, a denied vote may be the very point.
         let hides_denials = self.session.twin().is_none() && self.story_of_run().is_none();
-        if self.trail.hide_denials(hides_denials, history) {
+        if self.trail.set_hides_denied_votes(hides_denials, history) {
             self.cache.trail.rows.clear();
-            self.cache.trail.folded.clear();
+            self.cache.trail.folded_attempts.clear();
         }
 
-        self.trail.lead_with(self.leading_steps());
+        self.trail.force_drawing_of_steps(self.leading_steps());
         let others = std::mem::take(&mut self.cache.narration.other_descriptions);
-        self.trail.find_results(history, others.iter().chain(self.cache.narration.description()));
-        let view = Viewpoint { history, moment, facts: &self.facts, show: &map_show(&self.facts) };
+        self.trail.compute_row_results(history, others.iter().chain(self.cache.narration.description()));
+        let view =
+            TrailContext { history, moment, facts: &self.facts, visibility: &map_visibility(&self.facts) };
         self.cache.trail.rows = self.trail.last_rows(view, &self.cache.trail.rows);
-        self.cache.trail.folded = self.trail.folded_attempts(view, &self.cache.trail.folded);
-        self.cache.trail.recent_after = recent_after;
-        self.cache.trail.undrawn = self.describe_undrawn();
-        self.trail.elections.mark_rows(&mut self.cache.trail.rows, self.facts.step);
-        self.cache.trail.rivals_in_flight = self.trail.elections.rivals_in_flight(&self.facts);
-        self.cache.trail.background = background_messages(history, &self.facts);
+        self.cache.trail.folded_attempts =
+            self.trail.folded_attempts(view, &self.cache.trail.folded_attempts);
+        self.cache.trail.recent_after_step = recent_after;
+        self.cache.trail.undrawn_message_sentences = self.describe_undrawn();
+        self.trail.elections.mark_rival_rows(&mut self.cache.trail.rows, self.facts.step);
+        self.cache.trail.rival_messages_in_flight =
+            self.trail.elections.rival_messages_in_flight(&self.facts);
+        self.cache.trail.background_message_ids = background_messages(history, &self.facts);
     }
 
     /// The steps that are drawn until the next key even if they change nothing: the one that the words lead with, and
@@ -97,15 +100,19 @@ impl LabRun {
 
     /// The steps of the last key that have ended the messages which the picture showed in flight. A story shows none.
     fn watched_flights(&self) -> impl Iterator<Item = u64> {
-        let steps = if self.is_watching() { &[][..] } else { &self.cache.narration.ended_flights };
+        let steps = if self.is_in_bug_story() {
+            &[][..]
+        } else {
+            &self.cache.narration.steps_ending_earlier_messages
+        };
         steps.iter().copied().take_while(|step| *step <= self.facts.step)
     }
 
     /// Names the watched messages that have no row, and that the outcome in the words is not about.
     fn describe_undrawn(&self) -> Vec<UiText> {
-        let told = self.shown_explanation().map_or(&[][..], |words| &words.outcome_steps);
+        let told = self.shown_explanation().map_or(&[][..], |words| &words.main_sentence_steps);
         let untold = self.watched_flights().filter(|step| !told.contains(step));
-        let undrawn = self.trail.without_row(untold, self.facts.step);
+        let undrawn = self.trail.steps_without_row(untold, self.facts.step);
 
         let timeline = Timeline::of(self.session.history());
         let is_lost =
@@ -118,7 +125,9 @@ impl LabRun {
     /// Marks rival candidates in an overview that has just been computed.
     pub(super) fn mark_rivals(&mut self) {
         let history = self.session.history();
-        self.trail.follow(history, history.cursor());
-        self.trail.elections.mark_overview(Arc::make_mut(&mut self.cache.overview), self.facts.step);
+        self.trail.update_to(history, history.cursor());
+        self.trail
+            .elections
+            .mark_rivals_in_overview(Arc::make_mut(&mut self.cache.overview), self.facts.step);
     }
 }

@@ -1,13 +1,13 @@
 //! What `u` returns to, and what becomes of the steps that it takes back.
 //!
-//! Each key that changes the run leaves a [`Checkpoint`]. Undoing erases nothing: like `←`, it only moves through the
+//! Each key that changes the run leaves an [`UndoPoint`]. Undoing erases nothing: like `←`, it only moves through the
 //! history. But an intervention that was undone, such as a kill, is *withdrawn*. The run continues without it, in a new
 //! branch, where after `←` it would be replayed. Every move is a journaled script command, so a resumed run is where
 //! the undone one was.
 
 use super::LabRun;
 use super::captions::Captions;
-use super::narration::Narration;
+use super::narration::KeyNarration;
 use crate::catalog::Setup;
 use crate::model::{Event, NodeId, UiText};
 use crate::session::{CommandError, Session};
@@ -38,27 +38,27 @@ impl Position {
 
 /// The lab before a key changed the run.
 #[derive(Debug)]
-pub(crate) struct Checkpoint {
+pub(crate) struct UndoPoint {
     pub position: Position,
     /// The id of the key's first new step, unless the key only let the cluster run.
     pub intervention: Option<MomentId>,
     /// The commands that rebuild the run, if the key has replaced one that had steps.
-    pub replaced_run: Vec<ScriptCommand>,
-    pub narration: Narration,
+    pub replaced_run_script: Vec<ScriptCommand>,
+    pub narration: KeyNarration,
     pub situation: Option<OpenSituation>,
     pub captions: Option<Arc<Captions>>,
     pub selected_node: NodeId,
-    pub is_in_story: bool,
+    pub is_in_bug_story: bool,
     /// Whether the user had taken a step on the way to that position.
-    pub has_users_step: bool,
+    pub has_step_by_user: bool,
 }
 
 /// The ways back from the current step.
 #[derive(Debug)]
 pub(crate) struct UndoStack {
     /// The oldest first.
-    pub(super) checkpoints: Vec<Checkpoint>,
-    /// Becomes [`Checkpoint::replaced_run`] when the current key has been handled.
+    pub(super) undo_points: Vec<UndoPoint>,
+    /// Becomes [`UndoPoint::replaced_run_script`] when the current key has been handled.
     replaced_run: Option<Vec<ScriptCommand>>,
     branches: ShownBranches,
     /// Whether the user has gone to another branch, other than by undoing.
@@ -71,7 +71,7 @@ impl UndoStack {
     pub(super) fn new(history: &History) -> UndoStack {
         let branches = ShownBranches::of(history);
         UndoStack {
-            checkpoints: Vec::new(),
+            undo_points: Vec::new(),
             replaced_run: None,
             branches,
             has_switched_branch: false,
@@ -97,7 +97,7 @@ impl ShownBranches {
 
 impl LabRun {
     pub(crate) fn has_key_to_undo(&self) -> bool {
-        !self.undo_stack.checkpoints.is_empty()
+        !self.undo_stack.undo_points.is_empty()
     }
 
     /// Keeps the commands of a run that the current key is about to replace.
@@ -110,7 +110,7 @@ impl LabRun {
     }
 
     pub(crate) fn can_undo(&self) -> bool {
-        self.has_key_to_undo() || self.has_rewind_to_undo() || self.session.history().cursor() > 0
+        self.has_key_to_undo() || self.can_undo_rewind() || self.session.history().cursor() > 0
     }
 
     /// Whether the user has switched to a branch or named one. Until then, branches are only a side effect.
@@ -121,7 +121,7 @@ impl LabRun {
 
     /// The index of the branch that was shown before this one. In a run that was just opened, it is the one that this
     /// branch split off from, or else the newest.
-    pub(crate) fn earlier_branch(&self) -> Option<usize> {
+    pub(crate) fn previously_shown_branch(&self) -> Option<usize> {
         if self.undo_stack.branches.previous.is_some() {
             return self.undo_stack.branches.previous;
         }
@@ -137,7 +137,7 @@ impl LabRun {
     pub(crate) fn position(&self) -> Position {
         Position {
             moment: self.session.history().cursor(),
-            branch: self.branch(),
+            branch: self.branch_name(),
             time: self.session.now(),
             run: self.session.run_name(),
             setup: self.session.setup().clone(),
@@ -145,43 +145,43 @@ impl LabRun {
     }
 
     /// The lab as it is before a key.
-    pub(crate) fn checkpoint(&self, selected_node: NodeId) -> Checkpoint {
-        Checkpoint {
+    pub(crate) fn undo_point(&self, selected_node: NodeId) -> UndoPoint {
+        UndoPoint {
             position: self.position(),
             intervention: Some(self.session.history().len() + 1),
-            replaced_run: Vec::new(),
+            replaced_run_script: Vec::new(),
             narration: self.cache.narration.clone(),
             situation: self.phases.situation,
             captions: self.phases.captions.clone(),
             selected_node,
-            is_in_story: self.is_watching(),
-            has_users_step: self.has_users_step(),
+            is_in_bug_story: self.is_in_bug_story(),
+            has_step_by_user: self.has_step_by_user(),
         }
     }
 
-    /// Keeps the checkpoint from before a key, if the key has changed the run or has started something that will.
+    /// Keeps the undo point from before a key, if the key has changed the run or has started something that will.
     /// Returns whether it has.
-    pub(crate) fn keep_checkpoint(&mut self, mut checkpoint: Checkpoint, will_change: bool) -> bool {
-        checkpoint.replaced_run = self.undo_stack.replaced_run.take().unwrap_or_default();
+    pub(crate) fn push_undo_point(&mut self, mut undo_point: UndoPoint, will_change: bool) -> bool {
+        undo_point.replaced_run_script = self.undo_stack.replaced_run.take().unwrap_or_default();
         let moments = self.session.history().len();
-        checkpoint.intervention.take_if(|first_new| *first_new > moments);
+        undo_point.intervention.take_if(|first_new| *first_new > moments);
 
-        let is_kept = will_change || checkpoint.position != self.position();
+        let is_kept = will_change || undo_point.position != self.position();
         if is_kept {
-            self.undo_stack.checkpoints.push(checkpoint);
+            self.undo_stack.undo_points.push(undo_point);
         }
         is_kept
     }
 
-    /// Removes and returns the checkpoint from before the last key that changed the run. All keys within stories count as
-    /// one.
-    pub(crate) fn take_checkpoint(&mut self) -> Option<Checkpoint> {
+    /// Removes and returns the undo point from before the last key that changed the run. All keys within stories count
+    /// as one.
+    pub(crate) fn pop_undo_point(&mut self) -> Option<UndoPoint> {
         let here = self.position();
-        let leaves_story = self.can_leave_story();
-        let is_target = |checkpoint: &Checkpoint| {
-            checkpoint.position != here && !(leaves_story && checkpoint.is_in_story)
+        let leaves_story = self.can_undo_out_of_bug_story();
+        let is_target = |undo_point: &UndoPoint| {
+            undo_point.position != here && !(leaves_story && undo_point.is_in_bug_story)
         };
-        let mut latest_first = std::iter::from_fn(|| self.undo_stack.checkpoints.pop());
+        let mut latest_first = std::iter::from_fn(|| self.undo_stack.undo_points.pop());
         latest_first.find(is_target)
     }
 
@@ -207,21 +207,21 @@ impl LabRun {
         }
     }
 
-    /// Takes the session back to a checkpoint.
-    pub(crate) fn return_to(&mut self, checkpoint: &Checkpoint) -> Result<(), CommandError> {
-        let target = &checkpoint.position;
+    /// Takes the session back to an undo point.
+    pub(crate) fn return_to(&mut self, undo_point: &UndoPoint) -> Result<(), CommandError> {
+        let target = &undo_point.position;
         if target.run != self.session.run_name() {
             self.edit().run(ScriptCommand::SwitchBranch(target.run.clone()))?;
         }
         if target.setup != *self.session.setup() {
-            self.rebuild_run(checkpoint)?;
+            self.rebuild_run(undo_point)?;
         }
-        if target.branch != self.branch() {
+        if target.branch != self.branch_name() {
             self.edit().run(ScriptCommand::SwitchBranch(target.branch.clone()))?;
         }
 
         self.edit().run(ScriptCommand::Goto(target.moment as u64))?;
-        self.withdraw_intervention(checkpoint)?;
+        self.withdraw_intervention(undo_point)?;
         if target.time > self.session.now() {
             self.edit().run(ScriptCommand::SetClock(target.time))?;
         }
@@ -229,33 +229,33 @@ impl LabRun {
     }
 
     /// Brings back a run that the session has not kept, because it had no steps or was replayed with another node.
-    fn rebuild_run(&mut self, checkpoint: &Checkpoint) -> Result<(), CommandError> {
-        self.edit().begin_run(checkpoint.position.setup.clone())?;
-        for command in &checkpoint.replaced_run {
+    fn rebuild_run(&mut self, undo_point: &UndoPoint) -> Result<(), CommandError> {
+        self.edit().begin_run(undo_point.position.setup.clone())?;
+        for command in &undo_point.replaced_run_script {
             self.edit().run(command.clone())?;
         }
 
         // The rebuilt run may have a new name.
-        let names = self.undo_stack.checkpoints.iter_mut().map(|earlier| &mut earlier.position.run);
-        for name in names.filter(|name| **name == checkpoint.position.run) {
+        let names = self.undo_stack.undo_points.iter_mut().map(|earlier| &mut earlier.position.run);
+        for name in names.filter(|name| **name == undo_point.position.run) {
             *name = self.session.run_name();
         }
         Ok(())
     }
 
     /// Starts a branch if the next recorded step is the undone intervention. Earlier keys are then undone within it.
-    fn withdraw_intervention(&mut self, checkpoint: &Checkpoint) -> Result<(), CommandError> {
+    fn withdraw_intervention(&mut self, undo_point: &UndoPoint) -> Result<(), CommandError> {
         let history = self.session.history();
         let timeline = Timeline::of(history);
         if !history.has_future()
-            || timeline.moment_id(timeline.current_step_number() + 1) != checkpoint.intervention
+            || timeline.moment_id(timeline.current_step_number() + 1) != undo_point.intervention
         {
             return Ok(());
         }
 
-        let (run, left) = (self.session.run_name(), self.branch());
+        let (run, left) = (self.session.run_name(), self.branch_name());
         let name = history.default_branch_name();
-        for Checkpoint { position, .. } in &mut self.undo_stack.checkpoints {
+        for UndoPoint { position, .. } in &mut self.undo_stack.undo_points {
             if position.run == run && position.branch == left && position.setup == *self.session.setup() {
                 position.branch = name.clone();
             }

@@ -1,12 +1,12 @@
 //! The facts that the status line states about the cluster, and which of them it can do without.
 
-use crate::explain::why::given::qualify;
+use crate::explain::why::given::hedge_for_given_state;
 use crate::model::UiText;
 use crate::model::overview::{MinorFact, SummaryFact};
 use crate::tui::lab::Lab;
 
 /// The largest number of facts that can be left out.
-pub(crate) const MAX_OMITTED: usize = MinorFact::COUNT;
+pub(crate) const MAX_OMITTED_FACTS: usize = MinorFact::COUNT;
 
 impl Lab {
     /// The main facts of the cluster, without the first `omitted` of the minor ones.
@@ -22,7 +22,9 @@ impl Lab {
         let is_news = |fact: &&SummaryFact| !self.names_leaders_in_titles() || fact.minor.is_some();
         let is_kept = |fact: &&SummaryFact| fact.minor.is_none_or(|minor| minor as usize >= omitted);
         let summary = self.run.cache().overview.summary.iter().filter(is_news).filter(is_kept);
-        facts.extend(summary.map(|fact| qualify(fact.text.clone(), self.run.session().history())));
+        facts.extend(
+            summary.map(|fact| hedge_for_given_state(fact.text.clone(), self.run.session().history())),
+        );
         facts
     }
 }

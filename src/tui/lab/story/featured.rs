@@ -3,7 +3,7 @@
 //! A script marks the step at which the correct rule prevents the harm, and its last line names the violated guarantee.
 //! A replay would repeat the timeouts, so the script of a timer bug is one of the [`situations`] instead.
 
-use super::Subject;
+use super::StorySubject;
 use crate::model::{InjectedBug, Profile, UiText};
 use crate::session::{CommandError, Session, situations};
 use include_dir::{Dir, include_dir};
@@ -41,7 +41,7 @@ const GROUPS: [Group; 7] = [
 pub struct FeaturedBug {
     pub bug: &'static InjectedBug,
     /// The catalog key of its heading in the menu.
-    pub(crate) heading: &'static str,
+    pub(crate) heading_key: &'static str,
     pub script: &'static str,
 }
 
@@ -54,7 +54,7 @@ pub fn of(profile: &'static Profile) -> impl Iterator<Item = FeaturedBug> {
                 Some(situation) => situation.script,
                 None => SCRIPTS.get_file(format!("{}/{name}.synod", profile.name))?.contents_utf8()?,
             };
-            Some(FeaturedBug { bug, heading, script })
+            Some(FeaturedBug { bug, heading_key: heading, script })
         })
     })
 }
@@ -70,7 +70,7 @@ impl FeaturedBug {
     }
 
     /// Runs the script in a session of its own.
-    pub(super) fn run(&self) -> Result<(Session, Subject), CommandError> {
+    pub(super) fn run(&self) -> Result<(Session, StorySubject), CommandError> {
         let mut prevention = None;
         let (session, stop) = Session::from_script_with(self.script, |line, session| {
             if line == PREVENTION_MARK {
@@ -81,8 +81,8 @@ impl FeaturedBug {
             return Err(stop);
         }
 
-        let guarantee =
+        let violated_guarantee =
             self.script.lines().find_map(|line| line.strip_circumfix("expect '", "' in violated"));
-        Ok((session, Subject { guarantee, prevention, ..Subject::default() }))
+        Ok((session, StorySubject { violated_guarantee, prevention, ..StorySubject::default() }))
     }
 }

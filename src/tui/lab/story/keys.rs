@@ -6,43 +6,44 @@ use crate::tui::lab::keys::actions::{ActionResult, allow_if, reason_not_to_deliv
 use crate::tui::lab::panes::verdicts;
 
 /// Opens a failing run, plays on, replays it without the bug, and finally offers the next bug.
-pub fn watch(lab: &Lab) -> ActionResult {
-    if let Some(story) = lab.run.story() {
+pub fn advance_bug_story(lab: &Lab) -> ActionResult {
+    if let Some(story) = lab.run.bug_story() {
         if lab.run.facts().step < story.last_step || story.has_correct_version() {
-            return Ok(LabCommand::Watch);
+            return Ok(LabCommand::AdvanceBugStory);
         }
-        return allow_if(!story.is_failing(), LabCommand::Menu(MenuKind::BreakRule), "algorithm.watched");
+        return allow_if(!story.is_failing(), LabCommand::Menu(MenuKind::FeaturedBugs), "algorithm.watched");
     }
-    if let Some(bug) = lab.run.compared_bug() {
-        return Ok(LabCommand::WatchBug(bug));
+    if let Some(bug) = lab.run.bug_only_in_other_run() {
+        return Ok(LabCommand::PlayBugStory(bug));
     }
     if !lab.run.facts().injected_bugs.is_empty() {
         crate::experiments::what_if::check_supported(lab.run.facts().profile, &lab.run.facts().config)?;
     }
     let can_search =
         !lab.run.facts().injected_bugs.is_empty() && verdicts::check_applicable(&lab.run).is_ok();
-    let reason = if lab.run.has_bugs() { "algorithm.nothing-to-watch" } else { "algorithm.no-bugs" };
+    let reason =
+        if lab.run.has_injectable_bugs() { "algorithm.nothing-to-watch" } else { "algorithm.no-bugs" };
     allow_if(
         can_search || lab.verdicts.failing_run(&lab.run, &lab.panes).is_some(),
-        LabCommand::Watch,
+        LabCommand::AdvanceBugStory,
         reason,
     )
 }
 
 impl Lab {
     /// Whether `enter` does what `g` does. It gives way to a selected message, and to a pane that has a use for it.
-    pub(crate) fn watches_on_enter(&self) -> bool {
+    pub(crate) fn enter_advances_bug_story(&self) -> bool {
         let has_other_use =
             self.selection.event.is_some() || self.search.is_some() || reason_not_to_deliver(self).is_some();
-        self.is_for_watching() && self.run.is_watching() && !has_other_use
+        self.is_opened_for_bug_stories() && self.run.is_in_bug_story() && !has_other_use
     }
 }
 
-/// The catalog key of the words for what [`watch`] does.
-pub fn watch_label(lab: &Lab) -> &'static str {
-    match lab.run.story() {
+/// The catalog key of the words for what [`advance_bug_story`] does.
+pub fn advance_label_key(lab: &Lab) -> &'static str {
+    match lab.run.bug_story() {
         None => "keys.watch",
-        Some(_) if lab.clock.playing => "footer.pause",
+        Some(_) if lab.playback.playing => "footer.pause",
         Some(story) if story.has_correct_version() && lab.run.facts().step == story.last_step => {
             "failure.key-replay"
         }

@@ -1,23 +1,23 @@
-//! A [`Trial`] lets the user cause the failure of a featured bug with their own moves.
+//! A [`BugTrial`] lets the user cause the failure of a featured bug with their own moves.
 
 use super::featured::FeaturedBug;
 use crate::catalog::Setup;
 use crate::model::{Event, Facts, InjectedBug, UiText};
 use crate::session::{CommandError, situations};
 use crate::tui::action::{LabCommand, MenuKind};
-use crate::tui::home::SEED;
+use crate::tui::home::DEFAULT_LAB_SEED;
 use crate::tui::lab::{Lab, Notice};
 
 /// A run that begins like the story of a featured bug, but has none of its moves.
 #[derive(Debug)]
-pub(crate) struct Trial {
+pub(crate) struct BugTrial {
     pub setup: Setup,
     goal: Goal,
     /// The events of the story.
-    pub events: Vec<Event>,
+    pub story_events: Vec<Event>,
 }
 
-impl Trial {
+impl BugTrial {
     /// What to cause, until it has happened.
     pub fn open_goal(&self, facts: &Facts) -> Option<UiText> {
         (!self.goal.is_reached(facts)).then(|| self.goal.text())
@@ -64,13 +64,13 @@ impl Lab {
     /// A trial that they have played is their own for its bug.
     pub(super) fn tries_afresh(&self, bug: &InjectedBug) -> bool {
         let setup = self.run.session().setup();
-        let is_bug_of_trial = self.run.has_played_trial() && setup.injected_bugs.contains(&bug);
-        let is_own_run = is_bug_of_trial || (setup.injected_bugs.is_empty() && self.run.has_users_step());
-        self.is_for_watching() && !is_own_run
+        let is_bug_of_trial = self.run.has_played_bug_trial() && setup.injected_bugs.contains(&bug);
+        let is_own_run = is_bug_of_trial || (setup.injected_bugs.is_empty() && self.run.has_step_by_user());
+        self.is_opened_for_bug_stories() && !is_own_run
     }
 
     pub(super) fn open_trial(&mut self, featured: FeaturedBug) {
-        let leaves_played_trial = self.run.has_played_trial();
+        let leaves_played_trial = self.run.has_played_bug_trial();
         let begun = self.begin_trial(featured);
         self.refresh();
         if let Err(stop) = begun {
@@ -85,7 +85,7 @@ impl Lab {
         let history = story.history();
         let events = history.moments_to(history.cursor()).map(|moment| moment.event.clone());
 
-        let goal = match subject.guarantee {
+        let goal = match subject.violated_guarantee {
             Some(guarantee) => Goal::Violation(guarantee),
             None => Goal::NoLeaderBefore(lowest_term(&story.facts())),
         };
@@ -95,30 +95,33 @@ impl Lab {
         } else {
             // Its own seed tells the trial from the story, which may replace it while it has no steps.
             let mut setup = story.setup().clone();
-            setup.config.seed = SEED;
+            setup.config.seed = DEFAULT_LAB_SEED;
             self.run.edit().begin_run(setup)?;
         }
 
         let setup = self.run.session().setup().clone();
         self.run.stories.trials.retain(|earlier| earlier.setup != setup);
-        self.run.stories.trials.push(Trial { setup, goal, events: events.collect() });
+        self.run.stories.trials.push(BugTrial { setup, goal, story_events: events.collect() });
         Ok(())
     }
 
     /// Undoes the last key. If that leaves a bug for the run that *Break a rule* has prepared, which the user has never
     /// played, the list of bugs opens again.
     pub(crate) fn undo_or_list_bugs(&mut self) {
-        let bugs =
-            self.run.story().map_or(&self.run.session().setup().injected_bugs, |story| &story.subject.bugs);
+        let bugs = self
+            .run
+            .bug_story()
+            .map_or(&self.run.session().setup().injected_bugs, |story| &story.subject.bugs);
         let bug = bugs.first().copied();
         self.undo();
 
-        let has_left_bug =
-            bug.is_some() && self.run.session().setup().injected_bugs.is_empty() && !self.run.is_watching();
-        if has_left_bug && self.is_for_watching() && !self.run.has_users_step() {
+        let has_left_bug = bug.is_some()
+            && self.run.session().setup().injected_bugs.is_empty()
+            && !self.run.is_in_bug_story();
+        if has_left_bug && self.is_opened_for_bug_stories() && !self.run.has_step_by_user() {
             self.notice = None;
-            self.run.stories.left_bug = bug;
-            self.commands.pending_action = Some(LabCommand::Menu(MenuKind::BreakRule));
+            self.run.stories.last_left_bug = bug;
+            self.commands.pending_action = Some(LabCommand::Menu(MenuKind::FeaturedBugs));
         }
     }
 }

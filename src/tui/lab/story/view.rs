@@ -1,13 +1,13 @@
 //! The words at the end of a story: the verdict and the marked step.
 
-use super::{BugStory, Version};
+use super::{BugStory, StoryVersion};
 use crate::experiments::what_if::wording;
 use crate::model::UiText;
 use crate::tui::lab::context::Context;
 use crate::tui::lab::panes::Pane;
-use crate::tui::lab::panes::drawing::record_click;
+use crate::tui::lab::panes::drawing::register_click;
 use crate::tui::lab::status;
-use crate::tui::widgets::lanes::{Tag, WholeRunView};
+use crate::tui::widgets::lanes::{RowTag, WholeRunView};
 use crate::tui::widgets::paint::Painter;
 use crate::tui::widgets::touch::capitalized;
 use crate::util::text_layout::wrap_styled;
@@ -15,45 +15,44 @@ use ratatui::layout::Rect;
 use ratatui::style::Style;
 
 /// The words at the end of a story.
-pub struct Ending {
+pub struct StoryEnding {
     pub verdict: String,
     pub has_failed: bool,
-    tag: Tag,
+    tag: RowTag,
     /// What happened in the marked step. Empty if there is none.
     pub reason: String,
 }
 
 impl BugStory {
-    fn tag(&self) -> Tag {
-        if self.is_failing() { Tag::Bug } else { Tag::Rule }
+    fn tag(&self) -> RowTag {
+        if self.is_failing() { RowTag::BugActs } else { RowTag::RulePreventsHarm }
     }
 
     pub(crate) fn whole_run_view(&self) -> WholeRunView {
-        WholeRunView { marked: self.marked_step.map(|step| (step, self.tag())) }
+        WholeRunView { tagged_step: self.decisive_step.map(|step| (step, self.tag())) }
     }
 }
 
-impl Ending {
+impl StoryEnding {
     /// `None` unless the picture shows the last step of a story.
-    pub fn of(cx: Context<'_>) -> Option<Ending> {
+    pub fn of(cx: Context<'_>) -> Option<StoryEnding> {
         let Context { catalog, lab, .. } = cx;
         let story = lab.pictured_story().filter(|story| story.last_step == lab.run.facts().step)?;
 
-        let verdict = match (story.version, &story.subject.finding, status::violation(cx)) {
-            (Version::Failing, Some(finding), _) if story.subject.guarantee.is_none() => {
+        let verdict = match (story.version, &story.subject.failing_run, status::violation(cx)) {
+            (StoryVersion::WithBugs, Some(finding), _) if story.subject.violated_guarantee.is_none() => {
                 capitalized(&wording::describe_failure(finding, catalog))
             }
-            (Version::Failing, _, violation) => violation?,
-            (Version::Correct { .. }, _, Some(violation)) => {
+            (StoryVersion::WithBugs, _, violation) => violation?,
+            (StoryVersion::WithoutBugs { .. }, _, Some(violation)) => {
                 catalog.fill("algorithm.baseline", &[("verdict", violation.into())])
             }
-            (Version::Correct { skipped }, _, None) => {
-                catalog.join_sentences(correct_verdict(story, skipped).map(|text| catalog.format(&text)))
-            }
+            (StoryVersion::WithoutBugs { impossible_moves }, _, None) => catalog
+                .join_sentences(correct_verdict(story, impossible_moves).map(|text| catalog.format(&text))),
         };
-        Some(Ending {
+        Some(StoryEnding {
             verdict,
-            has_failed: story.is_failing() || lab.run.named_violation().is_some(),
+            has_failed: story.is_failing() || lab.run.shown_violation().is_some(),
             tag: story.tag(),
             reason: catalog
                 .join_sentences(story.marked_sentences.iter().map(|sentence| sentence.render(catalog))),
@@ -79,13 +78,13 @@ impl Ending {
                 x = painter.write((x, row.y), text, row.right() - x, *style);
             }
         }
-        record_click(painter, area, Pane::Explanation, None);
+        register_click(painter, area, Pane::Explanation, None);
     }
 }
 
 /// The sentences about a replay without a violation. Progress and linearizability are not checked in it.
 fn correct_verdict(story: &BugStory, skipped: u64) -> impl Iterator<Item = UiText> {
-    let verdict = match story.subject.guarantee {
+    let verdict = match story.subject.violated_guarantee {
         Some(guarantee) => {
             UiText::plain("failure.holds").with("kind", UiText::plain(format!("guarantee.{guarantee}.name")))
         }

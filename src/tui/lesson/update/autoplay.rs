@@ -15,7 +15,7 @@ const FIRST_CHINESE_CHAR: char = '\u{2e80}';
 
 /// Whether autoplay stops at this page.
 pub(super) fn waits_for_learner(screen: &LessonScreen) -> bool {
-    screen.is_question() || screen.is_last() || matches!(screen.page(), Page::Exercise | Page::Exam)
+    screen.is_question() || screen.is_last_page() || matches!(screen.page(), Page::Exercise | Page::Exam)
 }
 
 /// The reading time for the newest text on a page.
@@ -24,7 +24,7 @@ pub(super) fn reading_time(screen: &LessonScreen) -> Duration {
     for paragraph in screen.runner.text() {
         let was_read = matches!(
             paragraph.kind,
-            ParagraphKind::BeatExplanation { newest: false } | ParagraphKind::Answered
+            ParagraphKind::BeatExplanation { newest: false } | ParagraphKind::GivenAnswer
         );
         if was_read {
             continue;
@@ -36,7 +36,7 @@ pub(super) fn reading_time(screen: &LessonScreen) -> Duration {
 
     // A page of a long text gets its share of the time.
     let pages = screen.text_pages();
-    if let Some(page) = pages.get(screen.scroll)
+    if let Some(page) = pages.get(screen.text_page)
         && pages.len() > 1
     {
         time_ms = time_ms * page.len() as u64 / pages.concat().len() as u64;

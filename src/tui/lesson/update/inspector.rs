@@ -4,7 +4,7 @@ use crate::explain::inspect::{Inspection, MessageReport, NodeReport};
 use crate::i18n::MessageCatalog;
 use crate::teaching::lesson::sheet::{SheetItem, TextRole};
 use crate::tui::lab::panes::inspector::inspection_lines;
-use crate::tui::lesson::{LessonScreen, Why};
+use crate::tui::lesson::{LessonScreen, WhyExplanation};
 
 pub(super) fn toggle(screen: &mut LessonScreen) {
     let was_open = screen.is_inspecting;
@@ -16,17 +16,18 @@ pub(super) fn toggle(screen: &mut LessonScreen) {
 pub(super) fn follow_selection(screen: &mut LessonScreen, catalog: &MessageCatalog) {
     let Some(turn) = screen.runner.learner_run().filter(|_| screen.is_inspecting) else { return };
     let facts = turn.facts();
-    let selected = screen.selected_message().filter(|_| screen.awaits_action() && !screen.is_node_in_focus);
+    let selected =
+        screen.selected_message().filter(|_| screen.awaits_action() && !screen.was_node_selected_last);
     let flight =
         selected.and_then(|shown| facts.messages.iter().find(|flight| flight.message.id().0 == shown.id));
     let inspection = match flight {
         Some(flight) => Inspection::Message(MessageReport::of(flight, turn.run.history())),
-        None => Inspection::Node(NodeReport::of(screen.node, turn.run.cluster())),
+        None => Inspection::Node(NodeReport::of(screen.selected_node, turn.run.cluster())),
     };
 
     let mut lines = inspection_lines(&inspection, catalog).into_iter();
     let title = lines.next().map(|title| SheetItem::plain(TextRole::Conclusion, title));
     let items =
         title.into_iter().chain(lines.map(|line| SheetItem::plain(TextRole::Explanation, line))).collect();
-    screen.why = Some(Why { back: 0, items, is_earliest: true });
+    screen.why_explanation = Some(WhyExplanation { later_event_count: 0, items, is_earliest: true });
 }

@@ -2,17 +2,17 @@
 //!
 //! A *lone task* is a mission or a missed question that is opened without the rest of its lesson.
 
-use super::{follow_track, new_screen, open, show};
+use super::{continue_on_exam_track, new_screen, open, show};
 use crate::catalog::{self, Setup};
 use crate::session::Session;
 use crate::teaching::lesson::Lesson;
-use crate::teaching::lesson::course::Next;
+use crate::teaching::lesson::course::NextInCourse;
 use crate::teaching::lesson::library::LessonCard;
 use crate::teaching::lesson::runner::{Page, Runner};
 use crate::tui::app::screens::Screen;
 use crate::tui::app::{State, store};
-use crate::tui::home::navigation::{go_home, show_home};
-use crate::tui::home::{CHOICE, CLOSING, SCORE};
+use crate::tui::home::navigation::{leave_lesson, show_home};
+use crate::tui::home::{CLOSING_PAGE, PART_CHOICE_PAGE, PART_SCORE_PAGE};
 use crate::tui::lab::Lab;
 use crate::tui::lab::mode::Mode;
 use crate::tui::lesson::LessonScreen;
@@ -21,38 +21,38 @@ use std::sync::Arc;
 /// Opens what follows the lesson.
 pub fn open_next(state: &mut State) {
     let Some(screen) = state.screens.lesson() else { return };
-    let is_on_track = screen.is_on_track;
-    let Some(next) = screen.runner.next else { return leave(state) };
+    let is_on_track = screen.is_on_exam_track;
+    let Some(next) = screen.runner.next_in_course else { return leave(state) };
 
     // The page of the course that has led to this lesson is now out of date.
-    if matches!(state.home.course_page(), Some(SCORE | CHOICE | CLOSING)) {
+    if matches!(state.home.course_page(), Some(PART_SCORE_PAGE | PART_CHOICE_PAGE | CLOSING_PAGE)) {
         show_home(state);
     }
     open_in_course(state, next);
     if is_on_track {
-        follow_track(state);
+        continue_on_exam_track(state);
     }
 }
 
 /// Opens a lesson, or one of the course's pages on the home screen.
-pub(crate) fn open_in_course(state: &mut State, next: Next) {
+pub(crate) fn open_in_course(state: &mut State, next: NextInCourse) {
     match next {
-        Next::Lesson(card) => {
+        NextInCourse::Lesson(card) => {
             if let Err(fault) = open(state, card.lesson(), None) {
                 state.notice = Some(fault.diagnostic.message);
             }
         }
-        Next::Score(part) => {
-            open_page(state, SCORE);
+        NextInCourse::PartScore(part) => {
+            open_page(state, PART_SCORE_PAGE);
             state.home.scored_part = part;
         }
-        Next::Choice => open_page(state, CHOICE),
-        Next::Closing => open_page(state, CLOSING),
+        NextInCourse::PartChoice => open_page(state, PART_CHOICE_PAGE),
+        NextInCourse::ClosingPage => open_page(state, CLOSING_PAGE),
     }
 }
 
 fn open_page(state: &mut State, page: &'static str) {
-    go_home(state);
+    leave_lesson(state);
     state.home.open_section(page);
 }
 
@@ -65,9 +65,9 @@ pub(super) fn break_rule(state: &mut State) {
     let protocol = catalog::protocol(screen.runner.lesson().setup.profile().name);
     match protocol.map(Setup::new).and_then(Session::new) {
         Ok(session) => {
-            let mut lab = Lab::unrecorded(session);
+            let mut lab = Lab::without_journal(session);
             lab.run.mode = Mode::AfterLesson;
-            lab.look_around(|lab| lab.watch_bug(bug));
+            lab.keeping_resumable_run(|lab| lab.play_bug_story(bug));
             state.screens.open(Screen::Lab(Box::new(lab)));
         }
         Err(error) => state.notice = Some(error.message),
@@ -76,7 +76,7 @@ pub(super) fn break_rule(state: &mut State) {
 
 /// Opens Raft beside Multi-Paxos over the lesson.
 pub(super) fn compare_protocols(state: &mut State) {
-    match Lab::comparing_protocols() {
+    match Lab::with_raft_beside_multi_paxos() {
         Ok(mut lab) => {
             lab.run.mode = Mode::AfterLesson;
             state.screens.open(Screen::Lab(Box::new(lab)));
@@ -88,26 +88,26 @@ pub(super) fn compare_protocols(state: &mut State) {
 /// Pauses practice for a lesson.
 pub(crate) fn open_from_practice(state: &mut State, card: &'static LessonCard) {
     state.paused_practice = state.screens.close_practice();
-    open_in_course(state, Next::Lesson(card));
+    open_in_course(state, NextInCourse::Lesson(card));
 
     if let Some(screen) = state.screens.lesson_mut() {
         screen.is_from_practice = true;
-        screen.runner.next = None;
+        screen.runner.next_in_course = None;
     }
 }
 
 /// Opens a lone task. The learner's place in the course stays as it is.
-pub(crate) fn open_alone(state: &mut State, lesson: Arc<Lesson>, task_id: &str) {
+pub(crate) fn open_standalone_task(state: &mut State, lesson: Arc<Lesson>, task_id: &str) {
     match Runner::new(lesson, state.language) {
         Ok(mut runner) => {
-            let task = runner.lesson().task(task_id).unwrap_or_default();
-            let warning = store(state).find(runner.lesson());
+            let task = runner.lesson().task_index(task_id).unwrap_or_default();
+            let warning = store(state).adopt_results_of_old_title(runner.lesson());
             state.notice = state.notice.take().or(warning);
             if let Some(record) = store(state).lesson(&runner.lesson().record_name()) {
                 runner.resume_missions(record);
             }
             runner.go_to(task);
-            show(state, LessonScreen { lone_task: Some(task), ..new_screen(runner) });
+            show(state, LessonScreen { standalone_task: Some(task), ..new_screen(runner) });
         }
         Err(fault) => state.notice = Some(fault.diagnostic.message),
     }
@@ -115,18 +115,18 @@ pub(crate) fn open_alone(state: &mut State, lesson: Arc<Lesson>, task_id: &str) 
 
 /// Asks the missed questions of a part one after another, or with `None` those of the whole course.
 pub(crate) fn retry_missed(state: &mut State, part: Option<&str>) {
-    state.home.retries = state.home.scores.total(part).missed.into();
+    state.home.questions_to_retry = state.home.scores.total(part).missed_questions.into();
     retry_next(state);
 }
 
 fn retry_next(state: &mut State) {
-    if let Some((card, task)) = state.home.retries.pop_front() {
-        return open_alone(state, card.lesson(), &task);
+    if let Some((card, task)) = state.home.questions_to_retry.pop_front() {
+        return open_standalone_task(state, card.lesson(), &task);
     }
 
     leave(state);
     // Otherwise the key that has ended the last question would ask them all again.
-    if matches!(state.home.course_page(), Some(SCORE | CLOSING)) {
+    if matches!(state.home.course_page(), Some(PART_SCORE_PAGE | CLOSING_PAGE)) {
         state.home.selected = 0;
     }
 }
@@ -134,7 +134,7 @@ fn retry_next(state: &mut State) {
 /// Closes a lone task once the learner has turned its last page.
 pub(super) fn close_lone_task(state: &mut State) {
     let Some(screen) = state.screens.lesson() else { return };
-    let Some(task) = screen.lone_task else { return };
+    let Some(task) = screen.standalone_task else { return };
     let current = screen.runner.position().task;
     let belongs_to_task = current == task || screen.runner.lesson().replayed_mission(current) == Some(task);
     if !belongs_to_task || matches!(screen.page(), Page::Exam | Page::End) {
@@ -155,5 +155,5 @@ pub(super) fn leave(state: &mut State) {
         return state.screens.open(Screen::Practice(practice));
     }
 
-    go_home(state);
+    leave_lesson(state);
 }

@@ -13,7 +13,7 @@ use crate::sim::Step;
 use crate::sim::history::{History, MomentId};
 use crate::teaching::lesson::runner::Page;
 use crate::teaching::lesson::sheet::{SheetItem, TextRole};
-use crate::tui::lesson::{LessonScreen, Why};
+use crate::tui::lesson::{LessonScreen, WhyExplanation};
 
 /// Explains the last event on this page that changed the diagram, or the learner's last action. Each further
 /// press goes one event back. In the learner's turn, the checked condition comes last. A page with a proof shows that.
@@ -21,11 +21,11 @@ pub(super) fn explain_previous(screen: &mut LessonScreen, catalog: &MessageCatal
     if screen.is_inspecting {
         screen.close_explanation();
     }
-    screen.scroll = 0;
-    let proof = screen.runner.proof();
-    if !proof.is_empty() && screen.why.is_none() {
-        screen.why = Some(Why {
-            back: 0,
+    screen.text_page = 0;
+    let proof = screen.runner.full_argument();
+    if !proof.is_empty() && screen.why_explanation.is_none() {
+        screen.why_explanation = Some(WhyExplanation {
+            later_event_count: 0,
             items: vec![SheetItem::new(TextRole::Explanation, proof)],
             is_earliest: true,
         });
@@ -34,16 +34,16 @@ pub(super) fn explain_previous(screen: &mut LessonScreen, catalog: &MessageCatal
 
     let run_so_far = screen.runner.copy_of_run();
     let events = events_to_explain(screen, run_so_far.history());
-    let already_explained = screen.why.as_ref().map_or(0, |why| why.back + 1);
+    let already_explained = screen.why_explanation.as_ref().map_or(0, |why| why.later_event_count + 1);
     let is_turn = screen.page() == Page::Exercise;
 
-    screen.why = if let Some(moment) = events.iter().rev().nth(already_explained) {
-        let items = explanation_items(run_so_far.history(), *moment, &screen.show, catalog);
+    screen.why_explanation = if let Some(moment) = events.iter().rev().nth(already_explained) {
+        let items = explanation_items(run_so_far.history(), *moment, &screen.visibility, catalog);
         let is_earliest = already_explained + 1 == events.len() && !is_turn;
-        Some(Why { back: already_explained, items, is_earliest })
+        Some(WhyExplanation { later_event_count: already_explained, items, is_earliest })
     } else if is_turn && already_explained == events.len() {
         let items = vec![checked_conditions(screen, catalog)];
-        Some(Why { back: already_explained, items, is_earliest: true })
+        Some(WhyExplanation { later_event_count: already_explained, items, is_earliest: true })
     } else {
         None
     };
@@ -51,7 +51,8 @@ pub(super) fn explain_previous(screen: &mut LessonScreen, catalog: &MessageCatal
 
 /// The conditions of the task, as the program checks them.
 fn checked_conditions(screen: &LessonScreen, catalog: &MessageCatalog) -> SheetItem {
-    let conditions: Vec<&str> = screen.runner.task().expect.iter().map(|expr| expr.compiled.text()).collect();
+    let conditions: Vec<&str> =
+        screen.runner.task().win_conditions.iter().map(|expr| expr.compiled.text()).collect();
     let text = catalog.fill("story.checked", &[("conditions", conditions.join("; ").into())]);
     SheetItem::plain(TextRole::Important, text)
 }
@@ -61,7 +62,7 @@ fn checked_conditions(screen: &LessonScreen, catalog: &MessageCatalog) -> SheetI
 fn events_to_explain(screen: &LessonScreen, history: &History) -> Vec<MomentId> {
     let path = history.path(history.cursor());
     let page_events = &path[path.len().saturating_sub(screen.runner.page_event_count())..];
-    let mut events = visible_changes(history, page_events, &screen.show);
+    let mut events = visible_changes(history, page_events, &screen.visibility);
 
     let has_sent = history.last_step().is_some_and(|step| !step.sent.is_empty());
     let last_counts = has_sent || screen.has_acted() || events.is_empty();
@@ -101,8 +102,10 @@ fn explanation_items(
     catalog: &MessageCatalog,
 ) -> Vec<SheetItem> {
     let mut reader = StepDescriber::new(history);
-    let Some(description) = reader.read(moment) else { return Vec::new() };
-    let Some(facts) = reader.scene().map(|scene| scene.cluster.facts()) else { return Vec::new() };
+    let Some(description) = reader.describe(moment) else { return Vec::new() };
+    let Some(facts) = reader.last_context().map(|scene| scene.cluster_after.facts()) else {
+        return Vec::new();
+    };
 
     // The reason already describes a restart, and the generic sentence would be wrong for a new node.
     let mut items = Vec::new();
@@ -114,14 +117,15 @@ fn explanation_items(
     }
 
     let mut sources = Vec::new();
-    for (text, rule) in description.in_full(catalog) {
+    for (text, rule) in description.sentences_with_rules(catalog) {
         items.push(SheetItem::plain(TextRole::Explanation, text));
         sources.extend(rule.map(|rule| rule_source(rule, catalog)));
     }
 
     sources.dedup();
-    items
-        .extend(sources.into_iter().map(|source| SheetItem::plain(TextRole::Earlier, format!("({source})"))));
+    items.extend(
+        sources.into_iter().map(|source| SheetItem::plain(TextRole::EarlierText, format!("({source})"))),
+    );
     items
 }
 
@@ -131,7 +135,7 @@ fn describe_event(step: &Step, facts: &Facts, show: &Visibility, catalog: &Messa
         // Messages have the same names as in the diagram.
         (Event::Deliver(_), Some(message)) => {
             let shown = ShownMessage::of(message, facts, show);
-            let text = UiText::plain(shown.key("story.did", "story.received"))
+            let text = UiText::plain(shown.key_for_self_or_peer("story.did", "story.received"))
                 .with("message", catalog.format(&shown.label))
                 .with("from", shown.from)
                 .with("node", shown.to);

@@ -6,7 +6,7 @@
 
 use crate::model::NodeId;
 use crate::model::overview::NodeTable;
-use crate::teaching::practice::Givens;
+use crate::teaching::practice::GivenState;
 use crate::tui::widgets::node_table::TableView;
 use crate::tui::widgets::paint::Painter;
 use crate::util::text_layout;
@@ -25,14 +25,14 @@ impl<'a> Table<'a> {
     /// The form with the fewest rows that shows everything in this width. The row of the learner's node is selected.
     pub(super) fn fitting(
         painter: &Painter<'_>,
-        givens: &'a Givens,
+        given_state: &'a GivenState,
         learner: Option<NodeId>,
         width: u16,
     ) -> Option<Table<'a>> {
         // The timeline is indented by one column.
-        let timeline = givens.timeline(width.saturating_sub(1).into());
+        let timeline = given_state.client_timeline_lines(width.saturating_sub(1).into());
         if timeline.is_empty() {
-            return fitting_parts(painter, &givens.table, learner, width).map(Table::Nodes);
+            return fitting_parts(painter, &given_state.table, learner, width).map(Table::Nodes);
         }
 
         let fits = timeline.iter().all(|line| text_layout::width(line) < width.into());
@@ -58,15 +58,15 @@ impl<'a> Table<'a> {
 fn fitting_parts<'a>(
     painter: &Painter<'_>,
     table: &'a NodeTable,
-    learner: Option<NodeId>,
+    learner_node: Option<NodeId>,
     width: u16,
 ) -> Option<Vec<TableView<'a>>> {
     // Without a committed entry, the grid needs no room for its mark.
     let mut entries = table.grid.columns.iter().flat_map(|column| column.tiles.iter().flatten());
-    let commits = entries.any(|entry| entry.committed);
+    let marks_committed = entries.any(|entry| entry.committed);
 
-    let whole = TableView { learner, commits, ..TableView::new(table) };
-    let only_state = TableView { grid: false, ..whole };
+    let whole = TableView { learner_node, marks_committed, ..TableView::new(table) };
+    let only_state = TableView { shows_grid: false, ..whole };
     let only_grid = TableView { columns: Some(&[]), ..whole };
 
     let column_count = table.columns.len() + table.grid.columns.len();

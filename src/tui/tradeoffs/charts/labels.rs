@@ -1,7 +1,7 @@
 //! The marks and words around the bars: the faults above them, and what went wrong below them.
 
 use super::{Charts, is_free};
-use crate::experiments::tradeoffs::{FinishedRun, Kind, Outage, Request, Span};
+use crate::experiments::tradeoffs::{FinishedRun, Kind, Outage, Request, TimeSpan};
 use crate::tui::widgets::paint::Painter;
 use crate::util::text_layout::{cut, width};
 use ratatui::layout::Rect;
@@ -52,10 +52,10 @@ impl Charts<'_> {
         columns: &[Vec<&Request>],
     ) {
         let Painter { theme, catalog, .. } = *painter;
-        let bars = self.bars(design);
+        let bars = self.bars_area(design);
         let y = bars.bottom();
         let has = |column: u16, test: fn(&&Request) -> bool| columns[usize::from(column)].iter().any(test);
-        let is_wrong = |column| has(column, |request| request.is_wrong);
+        let is_wrong = |column| has(column, |request| request.is_lost_or_stale);
         let grown = 0..columns.len() as u16;
 
         // A column shows the longest of its outages.
@@ -68,10 +68,10 @@ impl Charts<'_> {
             painter.put(self.area, (x, y), theme.glyphs.line, theme.warn);
         }
         for x in wrong.iter().flat_map(|((), stretch)| stretch.clone()) {
-            painter.put(self.area, (x, y), theme.glyphs.no, theme.alert());
+            painter.put(self.area, (x, y), theme.glyphs.no, theme.alert_tag());
         }
 
-        let wrong_name = catalog.get(match self.screen.experiment.subject() {
+        let wrong_name = catalog.get(match self.screen.experiment.measured_request_kind() {
             Kind::Write => "tradeoffs.mark-lost",
             Kind::Read => "tradeoffs.stale",
         });
@@ -95,12 +95,12 @@ impl Charts<'_> {
     }
 
     /// Without room for its name and its length, an outage gets the name, or the length if another one has that name.
-    fn name_outages(&self, painter: &mut Painter<'_>, y: u16, outages: &[((Outage, Span), Range<u16>)]) {
+    fn name_outages(&self, painter: &mut Painter<'_>, y: u16, outages: &[((Outage, TimeSpan), Range<u16>)]) {
         let Painter { theme, catalog, .. } = *painter;
         let mut named = Vec::new();
         let mut cramped = Vec::new();
         for ((outage, span), stretch) in outages {
-            let name = catalog.get(outage.key());
+            let name = catalog.get(outage.name_key());
             // The length of an outage that outlasts the run is unknown.
             let text = if span.end.is_some() { format!("{name} {}", span.label()) } else { name.into() };
             if self.put_name(painter, stretch, y, &text, theme.warn) {
@@ -121,7 +121,7 @@ impl Charts<'_> {
     /// Joins neighboring columns that have the same value. Returns their places on the screen, the widest first.
     fn stretches<T: PartialEq>(&self, values: impl Iterator<Item = Option<T>>) -> Vec<(T, Range<u16>)> {
         let mut stretches: Vec<(T, Range<u16>)> = Vec::new();
-        for (x, value) in (self.bars(0).x..).zip(values) {
+        for (x, value) in (self.bars_area(0).x..).zip(values) {
             let Some(value) = value else { continue };
             match stretches.last_mut() {
                 Some((last, stretch)) if *last == value && stretch.end == x => stretch.end += 1,
@@ -144,7 +144,7 @@ impl Charts<'_> {
         let after = (stretch.end + 1, y);
         let before = stretch.start.checked_sub(width(name) as u16 + 1);
         // Past the end of the bars, a name could be taken for a figure, so that place comes last.
-        let reaches_end = stretch.end == self.bars(0).right();
+        let reaches_end = stretch.end == self.bars_area(0).right();
         (!reaches_end && self.put_if_free(painter, after, name, style))
             || self.put_inside(painter, stretch, y, name, style)
             || before.is_some_and(|x| self.put_if_free(painter, (x, y), name, style))
@@ -187,7 +187,7 @@ impl Charts<'_> {
                 Some(_) => (format!("{} {}", catalog.get("tradeoffs.mark-gap"), gap.label()), theme.strong),
                 None => (catalog.get("tradeoffs.mark-open-gap").into(), theme.bad),
             };
-            let first = record.requests.iter().map(Request::time).find(|time| *time >= gap.start);
+            let first = record.requests.iter().map(Request::first_arrival_ms).find(|time| *time >= gap.start);
             let last_x = self.area.right().saturating_sub(width(&label) as u16);
             self.put_if_free(painter, (self.x_of(first.unwrap_or(gap.start)).min(last_x), y), &label, style);
         }
@@ -202,15 +202,15 @@ impl Charts<'_> {
             return;
         }
 
-        let text = catalog.get(match self.screen.experiment.subject() {
+        let text = catalog.get(match self.screen.experiment.measured_request_kind() {
             Kind::Write => "tradeoffs.about-write-gap",
             Kind::Read => "tradeoffs.about-read-gap",
         });
-        let left = self.bars(0).x;
+        let left = self.bars_area(0).x;
         let right = self.area.right().saturating_sub(width(text) as u16);
         let lowest = self.axis_y() - 1;
         for place in
-            [(left, lowest), (right, self.area.y), (right, lowest), (left, self.bars(0).bottom() + 1)]
+            [(left, lowest), (right, self.area.y), (right, lowest), (left, self.bars_area(0).bottom() + 1)]
         {
             if self.put_if_free(painter, place, text, theme.dim) {
                 return;

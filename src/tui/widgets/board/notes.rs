@@ -8,11 +8,11 @@
 
 use crate::diagram::Diagram;
 use crate::diagram::board::layout::BoardLayout;
-use crate::diagram::board::notes::Notes;
+use crate::diagram::board::notes::BoardNotes;
 use crate::diagram::contents::Client;
 use crate::model::{Request, RequestStatus};
 use crate::tui::widgets::clients::{self, ShownClient};
-use crate::tui::widgets::frame::SIDES;
+use crate::tui::widgets::frame::SIDE_MARGINS;
 use crate::tui::widgets::lanes::list_links;
 use crate::tui::widgets::paint::{Painter, to_rect, widest};
 use crate::util::text_layout::{cut, pad, width};
@@ -31,16 +31,17 @@ pub(crate) fn draw_heading(
     layout: &BoardLayout,
     name: Option<&String>,
     diagram: &Diagram,
-    notes: &Notes,
+    notes: &BoardNotes,
 ) {
     let Painter { theme, catalog, .. } = *painter;
     let Some(y) = layout.area.row.checked_sub(1) else { return };
     let row = Rect { y, height: 1, ..to_rect(layout.area) };
-    let room = usize::from(row.inner(SIDES).width);
+    let room = usize::from(row.inner(SIDE_MARGINS).width);
     let mut spans = Vec::from_iter(name.map(|name| (name.clone(), theme.strong)));
 
-    if let Some(violations) =
-        notes.violation(room.saturating_sub(MARK_COLUMNS), catalog).filter(|_| layout.alert.rows == 0)
+    if let Some(violations) = notes
+        .describe_violation(room.saturating_sub(MARK_COLUMNS), catalog)
+        .filter(|_| layout.alert.rows == 0)
     {
         let text = format!("{} {violations}", theme.glyphs.no);
         spans.retain(|(name, _)| width(name) + GAP.len() + width(&text) <= room);
@@ -49,37 +50,37 @@ pub(crate) fn draw_heading(
         painter.clear(row, theme.background);
     }
 
-    if notes.hides_timer_bug {
+    if notes.is_timer_bug_masked {
         spans.push((format!("{GAP}{}", catalog.get("versus.timeouts-copied-short")), theme.warn));
     }
 
     // Messages in flight get the first row below the cards.
     let has_note_row = layout.network.rows > layout.card().rows + u16::from(!diagram.messages.is_empty());
-    if name.is_some() && !has_note_row && !diagram.cuts.is_empty() {
-        let cuts =
-            catalog.fill("lanes.cut", &[("links", list_links(&diagram.cuts, theme, catalog.names()).into())]);
+    if name.is_some() && !has_note_row && !diagram.cut_links.is_empty() {
+        let cuts = catalog
+            .fill("lanes.cut", &[("links", list_links(&diagram.cut_links, theme, catalog.names()).into())]);
         spans.push((format!("{GAP}{cuts}"), theme.warn));
     }
     draw_line(painter, row, &spans);
 }
 
 /// Draws a row for each group, with the nodes in columns. Those in both of two groups stand out.
-pub(super) fn draw_groups(painter: &mut Painter<'_>, layout: &BoardLayout, notes: &Notes) {
+pub(super) fn draw_groups(painter: &mut Painter<'_>, layout: &BoardLayout, notes: &BoardNotes) {
     let Painter { theme, catalog, .. } = *painter;
-    let area = to_rect(layout.groups);
+    let area = to_rect(layout.node_groups);
     let nodes_width: usize = layout.nodes.iter().map(|node| width(&format!("[{node}]"))).sum();
-    let room = usize::from(area.inner(SIDES).width).saturating_sub(nodes_width + 1);
+    let room = usize::from(area.inner(SIDE_MARGINS).width).saturating_sub(nodes_width + 1);
     let name_width = widest(notes.groups.iter().map(|group| group.name(catalog))).min(room);
-    let overlap = notes.overlap_text(catalog).filter(|text| name_width + 2 + width(text) <= room);
+    let overlap = notes.describe_group_overlap(catalog).filter(|text| name_width + 2 + width(text) <= room);
 
     for (group, row) in notes.groups.iter().zip(area.rows()) {
         let mut spans = vec![(pad(group.name(catalog), name_width, theme.glyphs.more) + " ", theme.text)];
         for node in layout.nodes.iter() {
             let name = format!(" {node} ");
-            spans.push(if notes.overlap().contains(node) {
+            spans.push(if notes.group_overlap().contains(node) {
                 (format!("[{node}]"), theme.highlight)
             } else if group.nodes.contains(node) {
-                (name, theme.on(theme.colors.card))
+                (name, theme.text_on(theme.colors.card))
             } else {
                 (" ".repeat(width(&name)), theme.text)
             });
@@ -96,7 +97,7 @@ pub(super) fn draw_clients(
     painter: &mut Painter<'_>,
     layout: &BoardLayout,
     diagram: &Diagram,
-    notes: &Notes,
+    notes: &BoardNotes,
 ) {
     let row = to_rect(layout.clients);
     if diagram.clients.iter().any(|client| diagram.card(client.node).is_none()) {
@@ -111,10 +112,10 @@ pub(super) fn draw_clients(
         let (outcome, short_outcome) =
             if is_success { (format!("{mark} {text}"), mark.into()) } else { (text.clone(), text) };
 
-        let subject = painter.catalog.format(&client.command);
+        let command = painter.catalog.format(&client.command);
         shown.push(ShownClient {
-            card: to_rect(card_area),
-            subject,
+            node_card_area: to_rect(card_area),
+            command,
             outcome,
             short_outcome,
             outcome_style: style,
@@ -124,7 +125,7 @@ pub(super) fn draw_clients(
 }
 
 /// Lists the latest requests with the names of their nodes, newest first, for a page that leaves one of those nodes out.
-fn list_clients(painter: &mut Painter<'_>, row: Rect, diagram: &Diagram, notes: &Notes) {
+fn list_clients(painter: &mut Painter<'_>, row: Rect, diagram: &Diagram, notes: &BoardNotes) {
     let Painter { theme, catalog, .. } = *painter;
     let mut spans = Vec::new();
     for client in diagram.clients.iter().rev() {
@@ -147,10 +148,10 @@ pub(super) struct Reply {
     pub is_success: bool,
 }
 
-pub(super) fn reply(painter: &Painter<'_>, client: &Client, notes: &Notes) -> Reply {
+pub(super) fn reply(painter: &Painter<'_>, client: &Client, notes: &BoardNotes) -> Reply {
     let Painter { theme, catalog, .. } = *painter;
     let request = notes.request_at(client.node);
-    if request.is_some_and(|request| notes.is_stale(request)) {
+    if request.is_some_and(|request| notes.is_stale_read(request)) {
         return Reply { text: catalog.get("board.stale-read").into(), style: theme.bad, is_success: false };
     }
     if let Some(chosen) = request.and_then(Request::other_chosen_value) {
@@ -167,13 +168,13 @@ pub(super) fn reply(painter: &Painter<'_>, client: &Client, notes: &Notes) -> Re
 }
 
 /// Describes the newest violation, and then names the injected bugs as far as there is room.
-pub(super) fn draw_alert(painter: &mut Painter<'_>, area: Rect, notes: &Notes) {
+pub(super) fn draw_alert(painter: &mut Painter<'_>, area: Rect, notes: &BoardNotes) {
     let Painter { theme, catalog, .. } = *painter;
     let mut spans = Vec::new();
-    let mut room = usize::from(area.inner(SIDES).width);
+    let mut room = usize::from(area.inner(SIDE_MARGINS).width);
     let mut gap = "";
 
-    if let Some(violations) = notes.violation(room.saturating_sub(MARK_COLUMNS), catalog) {
+    if let Some(violations) = notes.describe_violation(room.saturating_sub(MARK_COLUMNS), catalog) {
         let text = format!("{} {violations}", theme.glyphs.no);
         gap = GAP;
         room = room.saturating_sub(width(&text) + gap.len());
@@ -189,7 +190,7 @@ pub(super) fn draw_alert(painter: &mut Painter<'_>, area: Rect, notes: &Notes) {
 
 /// Writes spans one after another, and cuts them off at the right edge.
 fn draw_line(painter: &mut Painter<'_>, area: Rect, spans: &[(String, Style)]) {
-    let area = area.inner(SIDES);
+    let area = area.inner(SIDE_MARGINS);
     let mut x = area.x;
     for (text, style) in spans {
         let text = cut(text, area.right().saturating_sub(x).into(), painter.theme.glyphs.more);

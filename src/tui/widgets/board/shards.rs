@@ -7,29 +7,29 @@
 //! ```
 
 use crate::diagram::board::shards::Resharding;
-use crate::tui::widgets::frame::SIDES;
+use crate::tui::widgets::frame::SIDE_MARGINS;
 use crate::tui::widgets::paint::{Painter, below, widest};
 use ratatui::layout::Rect;
 
 pub(super) fn draw(painter: &mut Painter<'_>, area: Rect, picture: &Resharding) {
     let Painter { theme, catalog, .. } = *painter;
     let (key_sign, vacated_sign) = theme.glyphs.segments;
-    let area = area.inner(SIDES);
+    let area = area.inner(SIDE_MARGINS);
 
-    let letters = ('A'..).take(picture.shards as usize).map(String::from);
+    let letters = ('A'..).take(picture.shard_count as usize).map(String::from);
     let mut names: Vec<String> =
         letters.clone().map(|letter| catalog.fill("board.shard", &[("name", letter.into())])).collect();
-    if widest(&names) + 2 + picture.keys.len() > area.width.into() {
+    if widest(&names) + 2 + picture.old_and_new_shards.len() > area.width.into() {
         names = letters.collect();
     }
     let name_width = widest(&names) as u16 + 2;
-    let key_count = picture.keys.len() as u16;
+    let key_count = picture.old_and_new_shards.len() as u16;
     let pitch = if name_width + 2 * key_count <= area.width { 2 } else { 1 };
     let left = area.x + area.width.saturating_sub(name_width + pitch * key_count) / 2;
 
     for ((shard, name), row) in (0..).zip(&names).zip(area.rows()) {
         painter.put(row, (left, row.y), name, theme.term_text(shard + 1).bold());
-        for (index, &(old, new)) in (0..).zip(&picture.keys) {
+        for (index, &(old, new)) in (0..).zip(&picture.old_and_new_shards) {
             let (sign, style) = if shard == new {
                 (key_sign, theme.term_text(old + 1))
             } else if shard == old {

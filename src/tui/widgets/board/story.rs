@@ -14,7 +14,7 @@ use super::notes::Reply;
 use crate::diagram::Diagram;
 use crate::diagram::board::cards;
 use crate::diagram::board::layout::BoardLayout;
-use crate::diagram::board::notes::Notes;
+use crate::diagram::board::notes::BoardNotes;
 use crate::diagram::board::story::LessonStory;
 use crate::diagram::board::story::StoryState;
 use crate::diagram::contents::{Card, Client};
@@ -26,7 +26,7 @@ use ratatui::layout::{Margin, Rect};
 use ratatui::style::Style;
 
 /// Draws the clients above the cards, and the value and the commands inside each card.
-pub(super) fn draw(painter: &mut Painter<'_>, layout: &BoardLayout, diagram: &Diagram, notes: &Notes) {
+pub(super) fn draw(painter: &mut Painter<'_>, layout: &BoardLayout, diagram: &Diagram, notes: &BoardNotes) {
     let Some(state) = &notes.story else { return };
     for &(node, card_area) in &layout.card_areas {
         let card_area = to_rect(card_area);
@@ -35,7 +35,7 @@ pub(super) fn draw(painter: &mut Painter<'_>, layout: &BoardLayout, diagram: &Di
             draw_client(painter, above, client, state, notes);
         }
         if let Some(card) = diagram.card(node) {
-            let labels = cards::labels(notes, node, card_area.width, painter.catalog);
+            let labels = cards::node_label_lines(notes, node, card_area.width, painter.catalog);
             let inside = Rect {
                 height: own_rows(card_area.height, labels.len(), state),
                 ..card_area.inner(Margin::new(1, 1))
@@ -54,13 +54,19 @@ pub(super) fn fills(card: &Card) -> bool {
 /// The rows inside a card that the value and the tiles take. The lines of its labels follow them.
 pub(super) fn own_rows(card_rows: u16, label_lines: usize, state: &StoryState) -> u16 {
     let inside = card_rows.saturating_sub(cards::EDGE_ROWS);
-    let wanted = if state.tiles.is_some() { inside } else { inside.div_ceil(2) };
+    let wanted = if state.last_commands_by_node.is_some() { inside } else { inside.div_ceil(2) };
     // The last line can stand in the lower edge.
     let beside_labels = (inside + 1).saturating_sub(label_lines as u16);
     wanted.min(beside_labels.max(state.min_rows()))
 }
 
-fn draw_client(painter: &mut Painter<'_>, area: Rect, client: &Client, state: &StoryState, notes: &Notes) {
+fn draw_client(
+    painter: &mut Painter<'_>,
+    area: Rect,
+    client: &Client,
+    state: &StoryState,
+    notes: &BoardNotes,
+) {
     let Painter { theme, catalog, .. } = *painter;
     let room = usize::from(area.width);
     let command = catalog.format(&client.command);
@@ -68,7 +74,9 @@ fn draw_client(painter: &mut Painter<'_>, area: Rect, client: &Client, state: &S
     let label = read.map_or_else(|| command.clone(), |read| LessonStory::label_of_read(&read.command));
     let request = state.story.request(&label);
     // Without tiles, colors stand for terms.
-    let color = theme.term_text(state.story.hue(&label).filter(|_| state.tiles.is_some()).unwrap_or(0));
+    let color = theme.term_text(
+        state.story.client_hue(&label).filter(|_| state.last_commands_by_node.is_some()).unwrap_or(0),
+    );
 
     let mut text = request.map(|request| request.text.get(catalog).to_string());
     if let (Some(text), Some(reply)) = (&mut text, read.and_then(Request::reply)) {
@@ -105,7 +113,7 @@ fn draw_inside(painter: &mut Painter<'_>, area: Rect, card: &Card, state: &Story
         return;
     }
     let Painter { theme, catalog, .. } = *painter;
-    let tiles = state.tiles.as_ref().and_then(|tiles| tiles.get(card.id.index()));
+    let tiles = state.last_commands_by_node.as_ref().and_then(|tiles| tiles.get(card.id.index()));
 
     // The text keeps the colors of its card, which may be filled.
     let (value, style) = match card.main_number() {
@@ -134,8 +142,9 @@ fn draw_tiles(painter: &mut Painter<'_>, row: Rect, mut tiles: &[String], card: 
         x = painter.put(row, row.as_position(), theme.glyphs.more, theme.dim);
     }
     for tile in tiles {
-        let hue = state.story.hue(tile).unwrap_or(0);
-        let has_color_of_card = card.is_leader() && theme.hue(hue) == theme.hue(card.hue);
+        let hue = state.story.client_hue(tile).unwrap_or(0);
+        let has_color_of_card =
+            card.is_leader() && theme.term_background(hue) == theme.term_background(card.hue);
         let style = theme.entry_style(hue, !has_color_of_card).bold();
         x = painter.put(row, (x, row.y), &format!(" {tile} "), style) + 1;
     }

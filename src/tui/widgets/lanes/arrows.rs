@@ -10,22 +10,22 @@
 //! ```
 
 use super::Lanes;
-use super::rows::{Arrow, Fate, MessageGroup};
-use super::texts::{Gaps, Label, Point, Span};
+use super::rows::{Arrow, ArrowFate, MessageGroup};
+use super::texts::{ArrowSpan, FreeColumns, Label, Point};
 use crate::diagram::contents::group_of;
 use crate::diagram::sequence::lanes::Symbol;
-use crate::diagram::trail::MessageEnd;
+use crate::diagram::trail::MessageOutcome;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 use std::ops::Range;
 
 /// The styles of a row.
 #[derive(Clone, Copy)]
-pub(super) struct Look {
+pub(super) struct RowStyles {
     pub line: Style,
     pub label: Style,
     /// The style of a refusal, a loss or a crash.
-    pub setback: Style,
+    pub failure: Style,
 }
 
 impl Lanes<'_, '_> {
@@ -37,12 +37,12 @@ impl Lanes<'_, '_> {
         group: &MessageGroup<'_>,
         marks: &[Point],
         label: &Label,
-        look: Look,
-    ) -> Gaps {
+        look: RowStyles,
+    ) -> FreeColumns {
         let spans = self.spans(group);
         let points = self.points(group, &spans, marks);
         if self.scene.facts.is_none() {
-            self.painter.hit_map.marks.extend(points.iter().map(|(_, symbol)| *symbol));
+            self.painter.hit_map.drawn_symbols.extend(points.iter().map(|(_, symbol)| *symbol));
         }
         let mut gaps = self.gaps(&points, &spans);
 
@@ -52,21 +52,24 @@ impl Lanes<'_, '_> {
         let anchor = self.lane(group.common_node());
         // A label that fills the gap between two senders would leave the outer one without an arrow.
         let needs_line = !group.has_one_sender() && !first.fate.is_past();
-        let with_line = if needs_line { gaps.place_keeping_line(label, anchor) } else { None };
+        let with_line = if needs_line { gaps.place_keeping_arrow_visible(label, anchor) } else { None };
         let texts = with_line.or_else(|| gaps.place_label(label, anchor, progress, first.fate.is_past()));
         let Some(texts) = texts else {
             return self.draw_as_text(line, group, label, look.label);
         };
 
-        let stroke = if first.fate.is_past() { Symbol::Line } else { Symbol::InFlight };
+        let stroke = if first.fate.is_past() { Symbol::ArrowLine } else { Symbol::InFlight };
         for columns in covered_columns(&spans) {
             self.fill(line, columns, stroke, look.line);
         }
         if let Some(progress) = progress {
             let label_start = texts[0].columns.start;
-            let reached =
-                if spans[0].columns().contains(&label_start) { label_start } else { spans[0].at(progress) };
-            self.fill(line, Span { head: reached, ..spans[0] }.columns(), Symbol::Line, look.line);
+            let reached = if spans[0].columns().contains(&label_start) {
+                label_start
+            } else {
+                spans[0].column_at(progress)
+            };
+            self.fill(line, ArrowSpan { head: reached, ..spans[0] }.columns(), Symbol::ArrowLine, look.line);
         } else {
             self.draw_motion(line, group, &spans, look);
         }
@@ -83,11 +86,11 @@ impl Lanes<'_, '_> {
         gaps
     }
 
-    pub(super) fn draw_points(&mut self, line: Rect, points: &[Point], look: Look) {
+    pub(super) fn draw_points(&mut self, line: Rect, points: &[Point], look: RowStyles) {
         for &(x, symbol) in points {
             let style = match symbol {
-                Symbol::Dropped | Symbol::Refused | Symbol::Crash => look.setback,
-                Symbol::Wall => look.setback.not_bold(),
+                Symbol::Dropped | Symbol::Refused | Symbol::Crash => look.failure,
+                Symbol::PartitionWall => look.failure.not_bold(),
                 _ => look.line,
             };
             self.put_symbol(x, line, symbol, style);
@@ -95,14 +98,15 @@ impl Lanes<'_, '_> {
     }
 
     /// In a shared row, draws each moving message as a solid arrow that grows from its sender.
-    fn draw_motion(&mut self, line: Rect, group: &MessageGroup<'_>, spans: &[Span], look: Look) {
+    fn draw_motion(&mut self, line: Rect, group: &MessageGroup<'_>, spans: &[ArrowSpan], look: RowStyles) {
         let ways = group.arrows.iter().zip(spans);
-        let covered = ways.filter_map(|(arrow, span)| Some(Span { head: span.at(arrow.progress?), ..*span }));
+        let covered = ways
+            .filter_map(|(arrow, span)| Some(ArrowSpan { head: span.column_at(arrow.progress?), ..*span }));
         for way in covered.clone() {
-            self.fill(line, way.columns(), Symbol::Line, look.line);
+            self.fill(line, way.columns(), Symbol::ArrowLine, look.line);
         }
         for way in covered {
-            let head = if way.points_left() { Symbol::Left } else { Symbol::Right };
+            let head = if way.points_left() { Symbol::ArrowheadLeft } else { Symbol::ArrowheadRight };
             self.put_symbol(way.head, line, head, look.line);
         }
     }
@@ -118,18 +122,18 @@ impl Lanes<'_, '_> {
         Some(if group.has_one_sender() { span.head } else { span.tail })
     }
 
-    pub(super) fn spans(&self, group: &MessageGroup<'_>) -> Vec<Span> {
+    pub(super) fn spans(&self, group: &MessageGroup<'_>) -> Vec<ArrowSpan> {
         group.arrows.iter().map(|arrow| self.span(arrow, group)).collect()
     }
 
     /// An arrow ends at a wall, or at its receiver's lane. It stops short of the lane if it has not arrived, or if it
     /// would meet another head there.
-    fn span(&self, arrow: &Arrow<'_>, group: &MessageGroup<'_>) -> Span {
+    fn span(&self, arrow: &Arrow<'_>, group: &MessageGroup<'_>) -> ArrowSpan {
         let tail = self.lane(arrow.message.from);
         let lane = self.lane(arrow.message.to);
         let short_of = |end: u16| if end > tail { end - 1 } else { (end + 1).min(tail) };
         if let Some(wall) = self.wall_at_end(arrow, group) {
-            return Span { tail, head: short_of(wall) };
+            return ArrowSpan { tail, head: short_of(wall) };
         }
 
         let ends_on_lane = if group.has_one_sender() {
@@ -138,7 +142,7 @@ impl Lanes<'_, '_> {
             let is_opposite = |other: &Arrow<'_>| self.lane(other.message.from).cmp(&lane) == lane.cmp(&tail);
             arrow.fate.is_past() && !group.arrows.iter().any(is_opposite)
         };
-        Span { tail, head: if ends_on_lane { lane } else { short_of(lane) } }
+        ArrowSpan { tail, head: if ends_on_lane { lane } else { short_of(lane) } }
     }
 
     /// The wall at which an arrow ends. If another message of the row passes that wall, their shared line cannot end
@@ -152,8 +156,8 @@ impl Lanes<'_, '_> {
     }
 
     /// From the sender's lane to the receiver's.
-    fn way(&self, arrow: &Arrow<'_>) -> Span {
-        Span { tail: self.lane(arrow.message.from), head: self.lane(arrow.message.to) }
+    fn way(&self, arrow: &Arrow<'_>) -> ArrowSpan {
+        ArrowSpan { tail: self.lane(arrow.message.from), head: self.lane(arrow.message.to) }
     }
 
     /// The column of the wall that stops a message. Within its own group, a message passes over any walls.
@@ -169,18 +173,25 @@ impl Lanes<'_, '_> {
     }
 
     /// The tails and heads of a row. Of two in one column, the later one is seen.
-    pub(super) fn points(&self, group: &MessageGroup<'_>, spans: &[Span], marks: &[Point]) -> Vec<Point> {
+    pub(super) fn points(
+        &self,
+        group: &MessageGroup<'_>,
+        spans: &[ArrowSpan],
+        marks: &[Point],
+    ) -> Vec<Point> {
         let hub = self.lane(group.common_node());
         let mut points = Vec::new();
         for (arrow, span) in group.arrows.iter().zip(spans) {
-            points
-                .push((span.tail, if arrow.is_sent_earlier { Symbol::SentEarlier } else { Symbol::Sender }));
+            points.push((
+                span.tail,
+                if arrow.is_sent_earlier { Symbol::TailSentEarlier } else { Symbol::ArrowTail },
+            ));
         }
 
         for (arrow, span) in group.arrows.iter().zip(spans).filter(|(arrow, _)| !is_to_self(arrow)) {
             points.push((span.head, head_symbol(arrow.fate, *span)));
-            points.extend(self.wall_at_end(arrow, group).map(|wall| (wall, Symbol::Wall)));
-            if arrow.fate == Fate::Past(MessageEnd::Refused) {
+            points.extend(self.wall_at_end(arrow, group).map(|wall| (wall, Symbol::PartitionWall)));
+            if arrow.fate == ArrowFate::Past(MessageOutcome::Refused) {
                 let beyond = if span.points_left() { span.head.saturating_sub(1) } else { span.head + 1 };
                 points.push((beyond, Symbol::Refused));
             }
@@ -209,7 +220,7 @@ impl Lanes<'_, '_> {
         group: &MessageGroup<'_>,
         label: &Label,
         style: Style,
-    ) -> Gaps {
+    ) -> FreeColumns {
         let text = self.written_out(group, label, line.width.saturating_sub(1).into());
         let theme = self.painter.theme;
         self.draw_text(
@@ -221,7 +232,7 @@ impl Lanes<'_, '_> {
 
     /// The hue of a message that is nothing but a command of the story.
     pub(super) fn tile_hue(&self, arrow: &Arrow<'_>) -> Option<u64> {
-        self.scene.story?.hue(&self.painter.catalog.format(&arrow.message.label))
+        self.scene.story?.client_hue(&self.painter.catalog.format(&arrow.message.label))
     }
 
     /// The color of a refusal, or else of the message's candidate, term or ballot.
@@ -230,12 +241,12 @@ impl Lanes<'_, '_> {
         if arrow.message.class.is_rejection {
             return theme.bad.not_bold();
         }
-        theme.candidate_text(self.tile_hue(arrow).unwrap_or(arrow.message.hue), arrow.rival)
+        theme.candidate_text(self.tile_hue(arrow).unwrap_or(arrow.message.hue), arrow.rival_candidate)
     }
 }
 
 /// The columns that arrows cover, each only once.
-fn covered_columns(spans: &[Span]) -> Vec<Range<u16>> {
+fn covered_columns(spans: &[ArrowSpan]) -> Vec<Range<u16>> {
     let mut ranges: Vec<Range<u16>> = spans.iter().map(|span| span.columns()).collect();
     ranges.sort_by_key(|range| range.start);
 
@@ -251,13 +262,13 @@ fn is_to_self(arrow: &Arrow<'_>) -> bool {
     arrow.message.from == arrow.message.to
 }
 
-fn head_symbol(fate: Fate, span: Span) -> Symbol {
+fn head_symbol(fate: ArrowFate, span: ArrowSpan) -> Symbol {
     match fate {
-        Fate::Blocked | Fate::Past(MessageEnd::Lost) => Symbol::Dropped,
-        Fate::Waits => Symbol::Waiting,
-        Fate::Arrives if span.points_left() => Symbol::InFlightLeft,
-        Fate::Arrives => Symbol::InFlightRight,
-        Fate::Past(_) if span.points_left() => Symbol::Left,
-        Fate::Past(_) => Symbol::Right,
+        ArrowFate::Blocked | ArrowFate::Past(MessageOutcome::Lost) => Symbol::Dropped,
+        ArrowFate::Waits => Symbol::Waiting,
+        ArrowFate::Arrives if span.points_left() => Symbol::InFlightLeft,
+        ArrowFate::Arrives => Symbol::InFlightRight,
+        ArrowFate::Past(_) if span.points_left() => Symbol::ArrowheadLeft,
+        ArrowFate::Past(_) => Symbol::ArrowheadRight,
     }
 }

@@ -7,14 +7,14 @@
 //! ```
 
 use super::Lanes;
-use super::rows::{Note, Window};
-use super::texts::Span;
+use super::rows::{Note, VisibleRows};
+use super::texts::ArrowSpan;
 use crate::diagram::links::{FaultyLinks, LinkGroup, each_link_once, groups};
 use crate::diagram::sequence::lanes::Symbol;
 use crate::model::{Datum, NodeId, NodeNames, UiText};
 use crate::tui::theme::Theme;
-use crate::tui::widgets::frame::SIDES;
-use crate::tui::widgets::map::{MapScene, letter_of, size_text};
+use crate::tui::widgets::frame::SIDE_MARGINS;
+use crate::tui::widgets::map::{MapScene, group_letter, group_size_text};
 use crate::tui::widgets::paint::Wording;
 use crate::util::text::{distinct, join};
 use crate::util::text_layout::{cut, width};
@@ -25,13 +25,13 @@ const GAP: u16 = 3;
 
 impl Lanes<'_, '_> {
     /// Draws a note in each row. The last one also counts the hidden messages.
-    pub(super) fn draw_notes(&mut self, area: Rect, notes: &[Note], window: &Window<'_>) {
+    pub(super) fn draw_notes(&mut self, area: Rect, notes: &[Note], window: &VisibleRows<'_>) {
         for (note, line) in notes.iter().zip(area.rows()) {
             let is_last = line.bottom() == area.bottom();
             let rest = if is_last { self.draw_hidden_count(line, window) } else { line };
             match note {
-                Note::Partition => self.name_partition(rest.inner(SIDES)),
-                Note::Links => self.name_links(rest.inner(SIDES)),
+                Note::Partition => self.name_partition(rest.inner(SIDE_MARGINS)),
+                Note::Links => self.name_links(rest.inner(SIDE_MARGINS)),
                 Note::Drawn(links) => self.draw_links(rest, *links),
                 Note::OnlyCount => {}
             }
@@ -39,7 +39,7 @@ impl Lanes<'_, '_> {
     }
 
     /// Says at the right of a line how many messages are hidden, if any. Returns the rest of the line.
-    pub(super) fn draw_hidden_count(&mut self, line: Rect, window: &Window<'_>) -> Rect {
+    pub(super) fn draw_hidden_count(&mut self, line: Rect, window: &VisibleRows<'_>) -> Rect {
         if window.hidden() == 0 {
             return line;
         }
@@ -64,9 +64,9 @@ impl Lanes<'_, '_> {
             return;
         }
 
-        let x = self.write(line.x, line, &name, theme.alert()) + 1;
+        let x = self.write(line.x, line, &name, theme.alert_tag()) + 1;
         let room = usize::from(line.right().saturating_sub(x));
-        let separator = format!(" {} ", Symbol::Wall.character(!theme.glyphs.is_unicode));
+        let separator = format!(" {} ", Symbol::PartitionWall.character(!theme.glyphs.is_unicode));
         let lists: Vec<String> = forms.iter().map(|sizes| join(sizes, &separator)).collect();
         let Some(list) = lists.iter().find(|list| width(list) <= room).or(lists.last()) else { return };
         self.write(x, line, &cut(list, room, theme.glyphs.more), theme.bad.not_bold());
@@ -79,7 +79,7 @@ impl Lanes<'_, '_> {
         let (&[wall], 2) = (&self.walls[..], self.shown_groups().len()) else { return false };
         let length = width(name) as u16;
         let start = wall.saturating_sub(length / 2).min(line.right().saturating_sub(length)).max(line.x);
-        let end = self.write(start, line, name, theme.alert());
+        let end = self.write(start, line, name, theme.alert_tag());
 
         let fits = |sizes: &&Vec<String>| {
             width(&sizes[0]) < start.saturating_sub(line.x).into()
@@ -96,7 +96,8 @@ impl Lanes<'_, '_> {
     /// thing.
     fn size_forms(&self) -> Vec<Vec<String>> {
         let MapScene { table, diagram, .. } = self.scene.map;
-        let size_of = |group: &usize| size_text(table, self.seats.len(), diagram.groups[*group]);
+        let size_of =
+            |group: &usize| group_size_text(table, self.seats.len(), diagram.partition_groups[*group]);
         let sizes: Option<Vec<UiText>> = self.shown_groups().iter().map(size_of).collect();
         let Some(sizes) = sizes else { return Vec::new() };
 
@@ -107,7 +108,7 @@ impl Lanes<'_, '_> {
         if !is_joint && distinct(sizes.iter().map(|size| size.argument("all"))).len() == 1 {
             forms.push(sizes.iter().map(|size| catalog.fill("lanes.share", &size.arguments)).collect());
             // Beside another run, a bare number would not be understood.
-            if !self.scene.is_compared {
+            if !self.scene.is_one_of_two {
                 forms.push(sizes.iter().map(|size| size.argument("count").to_string()).collect());
             }
         }
@@ -115,7 +116,7 @@ impl Lanes<'_, '_> {
         if self.has_letters() {
             for (size, group) in forms.iter_mut().flat_map(|sizes| sizes.iter_mut().zip(self.shown_groups()))
             {
-                *size = format!("{} = {size}", letter_of(group));
+                *size = format!("{} = {size}", group_letter(group));
             }
         }
         forms
@@ -133,12 +134,13 @@ impl Lanes<'_, '_> {
             Wording::LONGEST_FIRST.map(|wording| wording.format(&named, self.painter.catalog));
 
         let tail = self.lane(group.start);
-        let spans: Vec<Span> = group.ends.iter().map(|end| Span { tail, head: self.lane(end) }).collect();
-        let mut points = vec![(tail, if group.is_mutual { mark } else { Symbol::Sender })];
+        let spans: Vec<ArrowSpan> =
+            group.ends.iter().map(|end| ArrowSpan { tail, head: self.lane(end) }).collect();
+        let mut points = vec![(tail, if group.is_mutual { mark } else { Symbol::ArrowTail })];
         points.extend(spans.iter().map(|span| (span.head, mark)));
 
         let mut gaps = self.gaps(&points, &spans);
-        let label = gaps.place_beside(&text, tail).or_else(|| gaps.place_beside(&short, tail));
+        let label = gaps.place_beside_arrows(&text, tail).or_else(|| gaps.place_beside_arrows(&short, tail));
         let Some(label) = label.filter(|_| line.width == self.area.width) else {
             self.draw_text(line, &text, style);
             return;
@@ -169,16 +171,16 @@ impl Lanes<'_, '_> {
         let mut named = Vec::new();
         let mut counted = Vec::new();
         for (links, naming, counting) in [
-            (&diagram.cuts, UiText::plain("lanes.cut"), "lanes.cut-count"),
-            (&diagram.slow, slow, "lanes.slow-count"),
+            (&diagram.cut_links, UiText::plain("lanes.cut"), "lanes.cut-count"),
+            (&diagram.slow_links, slow, "lanes.slow-count"),
         ] {
             if !links.is_empty() {
                 named.push(catalog.format(&naming.with("links", list_links(links, theme, catalog.names()))));
                 counted.push(catalog.fill(counting, &[("count", each_link_once(links).count().into())]));
             }
         }
-        if self.scene.loss > 0 {
-            let loss = catalog.fill("lanes.loss", &[("percent", u64::from(self.scene.loss).into())]);
+        if self.scene.loss_percent > 0 {
+            let loss = catalog.fill("lanes.loss", &[("percent", u64::from(self.scene.loss_percent).into())]);
             named.push(loss.clone());
             counted.push(loss);
         }

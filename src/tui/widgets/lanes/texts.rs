@@ -26,19 +26,19 @@ pub(super) type Point = (u16, Symbol);
 
 /// The forms of a row's label, from the best to the shortest. There is at least one.
 pub(super) struct Label {
-    pub forms: Vec<String>,
+    pub wordings: Vec<String>,
     /// The forms that may take two adjoining gaps, such as a text and the fields that a lesson needs with it.
-    pub explained: Vec<[String; 2]>,
+    pub two_part_wordings: Vec<[String; 2]>,
 }
 
 /// The columns of the two ends of an arrow. They are the same for a message to its own sender.
 #[derive(Clone, Copy)]
-pub(super) struct Span {
+pub(super) struct ArrowSpan {
     pub tail: u16,
     pub head: u16,
 }
 
-impl Span {
+impl ArrowSpan {
     pub fn points_left(self) -> bool {
         self.head < self.tail
     }
@@ -48,14 +48,14 @@ impl Span {
     }
 
     /// The column at this share of the way.
-    pub fn at(self, share: f32) -> u16 {
+    pub fn column_at(self, share: f32) -> u16 {
         let length = f32::from(self.head) - f32::from(self.tail);
         (f32::from(self.tail) + length * share.clamp(0.0, 1.0)).round() as u16
     }
 }
 
 /// A text with its blanks, and the columns that it takes.
-pub(super) struct Placed {
+pub(super) struct PlacedText {
     pub text: String,
     pub columns: Range<u16>,
 }
@@ -78,7 +78,7 @@ struct Gap {
 }
 
 /// The free parts of a row, from left to right.
-pub(super) struct Gaps(Vec<Gap>);
+pub(super) struct FreeColumns(Vec<Gap>);
 
 impl Gap {
     fn fits(&self, text: &str, padding: usize) -> bool {
@@ -95,7 +95,7 @@ impl Gap {
 
     /// Takes the room for a text that fits, at the end nearest to `anchor`. `offset` chooses how many of the spare
     /// columns come before it.
-    fn take(&mut self, text: &str, anchor: u16, offset: impl Fn(u16) -> u16) -> Placed {
+    fn take(&mut self, text: &str, anchor: u16, offset: impl Fn(u16) -> u16) -> PlacedText {
         let text = match self.columns.len() - width(text) {
             0 => text.into(),
             1 => format!(" {text}"),
@@ -112,11 +112,11 @@ impl Gap {
             start = self.columns.end - offset - length;
             self.columns.end = start;
         }
-        Placed { text, columns: start..start + length }
+        PlacedText { text, columns: start..start + length }
     }
 }
 
-impl Gaps {
+impl FreeColumns {
     /// The index of the best gap that passes a test. Beside the arrows, the right side is better.
     fn best(&self, anchor: u16, test: impl Fn(&Gap) -> bool) -> Option<usize> {
         let candidates = self.0.iter().enumerate().rev().filter(|(_, gap)| test(gap));
@@ -133,24 +133,26 @@ impl Gaps {
         anchor: u16,
         progress: Option<f32>,
         is_solid: bool,
-    ) -> Option<Vec<Placed>> {
+    ) -> Option<Vec<PlacedText>> {
         let offset = |spare: u16| match progress {
-            Some(share) => Span { tail: 0, head: spare }.at(share),
+            Some(share) => ArrowSpan { tail: 0, head: spare }.column_at(share),
             None => u16::from(is_solid && spare > 1),
         };
 
-        let whole = label.forms.iter().find_map(|form| {
+        let whole = label.wordings.iter().find_map(|form| {
             let index = self
                 .best(anchor, |gap| gap.site <= Site::Beside && gap.fits(form, PADDING))
                 .or_else(|| self.best(anchor, |gap| gap.takes_label(form)))?;
             Some(vec![self.0[index].take(form, anchor, offset)])
         });
-        whole.or_else(|| label.explained.iter().find_map(|parts| self.place_in_two_gaps(parts, anchor)))
+        whole.or_else(|| {
+            label.two_part_wordings.iter().find_map(|parts| self.place_in_two_gaps(parts, anchor))
+        })
     }
 
     /// Places the best form of a label that leaves a piece of the line in its gap, or else stands beside the arrows.
-    pub fn place_keeping_line(&mut self, label: &Label, anchor: u16) -> Option<Vec<Placed>> {
-        label.forms.iter().find_map(|form| {
+    pub fn place_keeping_arrow_visible(&mut self, label: &Label, anchor: u16) -> Option<Vec<PlacedText>> {
+        label.wordings.iter().find_map(|form| {
             let index = self.best(anchor, |gap| match gap.site {
                 Site::OnArrow => gap.fits(form, PADDING + 1),
                 _ => gap.takes_label(form),
@@ -159,7 +161,7 @@ impl Gaps {
         })
     }
 
-    fn place_in_two_gaps(&mut self, [text, fields]: &[String; 2], anchor: u16) -> Option<Vec<Placed>> {
+    fn place_in_two_gaps(&mut self, [text, fields]: &[String; 2], anchor: u16) -> Option<Vec<PlacedText>> {
         let pairs = (1..self.0.len())
             .filter(|right| self.0[right - 1].takes_label(text) && self.0[*right].takes_label(fields));
         let right = pairs.min_by_key(|right| {
@@ -171,19 +173,19 @@ impl Gaps {
     }
 
     /// Places a text as near to the column `anchor` as possible, even on an arrow.
-    pub fn place_near(&mut self, text: &str, anchor: u16) -> Option<Placed> {
+    pub fn place_near(&mut self, text: &str, anchor: u16) -> Option<PlacedText> {
         let fitting = self.0.iter_mut().filter(|gap| gap.fits(text, PADDING));
         let nearest = fitting.min_by_key(|gap| (gap.distance(anchor), gap.site == Site::OnArrow))?;
         Some(nearest.take(text, anchor, |spare| spare.min(1)))
     }
 
     /// Whether a text fits beside the symbols of the row, on their side of every wall.
-    pub fn has_room_next_to_mark(&self, text: &str) -> bool {
+    pub fn has_room_beside_symbols(&self, text: &str) -> bool {
         self.0.iter().any(|gap| gap.site == Site::Beside && gap.fits(text, PADDING))
     }
 
     /// Places a text near the column `anchor`: beside the arrows if possible, and otherwise on them.
-    pub fn place_beside(&mut self, text: &str, anchor: u16) -> Option<Placed> {
+    pub fn place_beside_arrows(&mut self, text: &str, anchor: u16) -> Option<PlacedText> {
         let beside = self.best(anchor, |gap| gap.site != Site::OnArrow && gap.fits(text, PADDING));
         let index = beside.or_else(|| self.best(anchor, |gap| gap.fits(text, PADDING)))?;
         Some(self.0[index].take(text, anchor, |spare| spare / 2))
@@ -192,10 +194,10 @@ impl Gaps {
 
 impl Lanes<'_, '_> {
     /// The gaps of a row with these symbols and arrows.
-    pub(super) fn gaps(&self, points: &[Point], spans: &[Span]) -> Gaps {
+    pub(super) fn gaps(&self, points: &[Point], spans: &[ArrowSpan]) -> FreeColumns {
         if let Some(column) = self.label_column.filter(|_| !spans.is_empty()) {
             let start = points.iter().map(|(x, _)| x + 1).fold(column - 1, u16::max);
-            return Gaps(vec![Gap { columns: start..self.area.right(), site: Site::Beside }]);
+            return FreeColumns(vec![Gap { columns: start..self.area.right(), site: Site::Beside }]);
         }
 
         // The lane that an arrow points at stays visible.
@@ -203,14 +205,16 @@ impl Lanes<'_, '_> {
         let targets = lanes.filter(|lane| spans.iter().any(|span| span.head.abs_diff(*lane) == 1));
         let ends: Vec<u16> = points
             .iter()
-            .filter(|(_, symbol)| *symbol != Symbol::Wall)
+            .filter(|(_, symbol)| *symbol != Symbol::PartitionWall)
             .map(|(x, _)| *x)
             .chain(targets)
             .collect();
 
         let is_on_arrow = |x: &u16| spans.iter().any(|span| span.columns().contains(x));
-        let walls =
-            self.walls.iter().filter(|wall| !is_on_arrow(wall) || points.contains(&(**wall, Symbol::Wall)));
+        let walls = self
+            .walls
+            .iter()
+            .filter(|wall| !is_on_arrow(wall) || points.contains(&(**wall, Symbol::PartitionWall)));
         let mut limits: Vec<u16> = ends.iter().chain(walls).map(|x| (*x).min(self.area.right())).collect();
         limits.push(self.area.right());
         limits.sort_unstable();
@@ -233,15 +237,15 @@ impl Lanes<'_, '_> {
             }
             start = start.max(limit + 1);
         }
-        Gaps(gaps)
+        FreeColumns(gaps)
     }
 
     /// Replaces the lanes in a row by a text. Returns the room after it.
-    pub(super) fn draw_text(&mut self, line: Rect, text: &str, style: Style) -> Gaps {
+    pub(super) fn draw_text(&mut self, line: Rect, text: &str, style: Style) -> FreeColumns {
         let theme = self.painter.theme;
         self.painter.clear(line, theme.background);
         let text = cut(text, line.width.saturating_sub(1).into(), theme.glyphs.more);
         let end = self.write(line.x + 1, line, &text, style);
-        Gaps(vec![Gap { columns: end..line.right(), site: Site::Beside }])
+        FreeColumns(vec![Gap { columns: end..line.right(), site: Site::Beside }])
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! A trail that is too long keeps its marked row and its end, and counts the steps that it leaves out.
 
-use super::{Lanes, cut_top};
+use super::{Lanes, split_off_top};
 use crate::diagram::sequence::lanes::Symbol;
 use crate::diagram::trail::shown::TrailRow;
 use crate::i18n::MessageCatalog;
@@ -15,30 +15,30 @@ use std::ops::Range;
 #[derive(Clone, Copy, Debug, Default)]
 pub struct WholeRunView {
     /// The step whose row has a tag. Without one, every step of a bug has.
-    pub marked: Option<(u64, Tag)>,
+    pub tagged_step: Option<(u64, RowTag)>,
 }
 
 /// Why a row stands out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Tag {
+pub enum RowTag {
     /// An injected bug acts.
-    Bug,
+    BugActs,
     /// The correct rule prevents that bug's harm.
-    Rule,
+    RulePreventsHarm,
 }
 
-impl Tag {
+impl RowTag {
     pub fn word(self, catalog: &MessageCatalog) -> &str {
         catalog.get(match self {
-            Tag::Bug => "trail.bug",
-            Tag::Rule => "trail.rule",
+            RowTag::BugActs => "trail.bug",
+            RowTag::RulePreventsHarm => "trail.rule",
         })
     }
 
     pub fn style(self, theme: Theme) -> Style {
         match self {
-            Tag::Bug => theme.warn.bold(),
-            Tag::Rule => theme.good().bold(),
+            RowTag::BugActs => theme.warn.bold(),
+            RowTag::RulePreventsHarm => theme.good().bold(),
         }
     }
 }
@@ -71,10 +71,10 @@ fn abridge(count: usize, marked: Option<usize>, room: usize) -> Vec<Line> {
 }
 
 impl Lanes<'_, '_> {
-    pub(super) fn tag_of(&self, row: &TrailRow) -> Option<Tag> {
-        match self.scene.whole_run.and_then(|whole_run| whole_run.marked) {
+    pub(super) fn tag_of(&self, row: &TrailRow) -> Option<RowTag> {
+        match self.scene.whole_run.and_then(|whole_run| whole_run.tagged_step) {
             Some((step, tag)) => row.steps.contains(&step).then_some(tag),
-            None => row.has_bug.then_some(Tag::Bug),
+            None => row.has_bug.then_some(RowTag::BugActs),
         }
     }
 
@@ -83,7 +83,7 @@ impl Lanes<'_, '_> {
         let scene = self.scene;
         let marked = scene.trail.iter().rposition(|row| self.tag_of(row).is_some());
         for line in abridge(scene.trail.len(), marked, area.height.into()) {
-            let place = cut_top(&mut area, 1);
+            let place = split_off_top(&mut area, 1);
             match line {
                 Line::Row(index) => self.draw_past_row(place, &scene.trail[index]),
                 Line::Omitted(rows) => {
@@ -92,11 +92,11 @@ impl Lanes<'_, '_> {
             }
         }
 
-        self.set_groups(&scene.map.diagram.groups);
+        self.set_groups(&scene.map.diagram.partition_groups);
         self.draw_cards();
         let in_flight = scene.map.messages.len();
         let lane_rows = usize::from(area.height).saturating_sub(in_flight.min(1));
-        self.draw_lanes(cut_top(&mut area, lane_rows as u16), scene.down());
+        self.draw_lanes(split_off_top(&mut area, lane_rows as u16), scene.down());
         if !area.is_empty() {
             let theme = self.painter.theme;
             let (_, down) = theme.glyphs.scroll;

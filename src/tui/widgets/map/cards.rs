@@ -137,9 +137,13 @@ impl Look {
             Shape::Double => {
                 Look { border: Some(glyphs.double), edge: theme.good(), caption: theme.good(), ..outline }
             }
-            Shape::Filled if theme.has_backgrounds() => Look::filled(theme.on(theme.hue(node.hue))),
+            Shape::Filled if theme.has_backgrounds() => {
+                Look::filled(theme.text_on(theme.term_background(node.hue)))
+            }
             Shape::Filled => Look::filled(theme.text.reversed()),
-            Shape::Dimmed if theme.has_backgrounds() => Look::filled(theme.on(theme.pale(node.hue))),
+            Shape::Dimmed if theme.has_backgrounds() => {
+                Look::filled(theme.text_on(theme.pale_term_background(node.hue)))
+            }
             Shape::Dimmed => {
                 let dimmed = theme.text.reversed().dim();
                 Look { title: dimmed, ..Look::filled(dimmed) }
@@ -153,7 +157,7 @@ impl Look {
 }
 
 /// A style for text on an edge. Where there are no shades, the cells of an edge are dim.
-pub fn over_edge(style: Style) -> Style {
+pub fn style_on_border(style: Style) -> Style {
     Style::new().not_dim().patch(style)
 }
 
@@ -198,7 +202,7 @@ impl<'a> CardPainter<'a, '_> {
         let inner_rows = if self.scene.has_captions { usize::from(area.height.saturating_sub(2)) } else { 0 };
         let has_free_edge = lines.len() <= inner_rows;
         let can_trim = height == CardHeight::Framed && self.scene.has_captions && has_free_edge;
-        if can_trim && look.border.is_none() && theme.has_pixels() {
+        if can_trim && look.border.is_none() && theme.has_half_blocks() {
             self.trim_filled_card(area, &node, &look);
         } else if height != CardHeight::OneRow
             && let Some(share) = node.timer
@@ -208,7 +212,7 @@ impl<'a> CardPainter<'a, '_> {
 
         for (y, (text, style)) in (area.y + 1..).zip(lines.iter().take(inner_rows)) {
             let indent = u16::from(area.width >= ROOMY_WIDTH && width(text) + 2 < area.width.into());
-            self.painter.put(area, (area.x + 1 + indent, y), text, over_edge(*style));
+            self.painter.put(area, (area.x + 1 + indent, y), text, style_on_border(*style));
         }
 
         // The texts in the edges make way for the letter of a side.
@@ -245,7 +249,7 @@ impl<'a> CardPainter<'a, '_> {
         let indent = area.width.saturating_sub(width(&name) as u16) / 2;
         let is_symbol_in_gap = !symbol.is_empty() && usize::from(area.width - indent) == width(&name);
         let letter = letter.filter(|_| !is_symbol_in_gap);
-        self.painter.clear(area, theme.raised.patch(look.title));
+        self.painter.clear(area, theme.window_background.patch(look.title));
         // The selected node may need the gap, for its closing bracket or for the symbol after that.
         let room = area.width - indent + u16::from(node.is_selected && letter.is_none());
         self.painter.write((area.x + indent, area.y), &(name + symbol), room, look.title);
@@ -271,7 +275,7 @@ impl<'a> CardPainter<'a, '_> {
         let theme = self.painter.theme;
         let is_on_fill = self.painter.buffer[(x, y)].symbol() != HALF_BLOCK && look.border.is_none();
         let style = if is_on_fill { look.title } else { theme.background.patch(theme.bad) };
-        self.painter.write((x, y), &text, columns, over_edge(style));
+        self.painter.write((x, y), &text, columns, style_on_border(style));
         Rect::new(x, y, columns, 1)
     }
 
@@ -286,7 +290,7 @@ impl<'a> CardPainter<'a, '_> {
             (remaining_ms as f32 - scene.elapsed_ms) / total_ms.max(1) as f32
         });
         let is_selected = scene.selected_node == Some(id);
-        let hue = if scene.has_table_colors { row.hue.unwrap_or(card.hue) } else { card.hue };
+        let hue = if scene.uses_table_colors { row.hue.unwrap_or(card.hue) } else { card.hue };
         Some(Node { card, row, hue, shape: shape(card, row), is_selected, timer })
     }
 
@@ -302,7 +306,7 @@ impl<'a> CardPainter<'a, '_> {
             self.painter.outline(area, border, look.edge);
             return;
         }
-        self.painter.clear(area, theme.raised);
+        self.painter.clear(area, theme.window_background);
         let is_round = border == theme.glyphs.border;
         let (left, right) = if is_round { ("(", ")") } else { (border.vertical_left, border.vertical_right) };
         self.painter.write((area.x, area.y), left, 1, look.edge);
@@ -319,7 +323,11 @@ impl<'a> CardPainter<'a, '_> {
 
         let share = node.timer.filter(|share| *share < FADING).unwrap_or(1.0).max(0.0);
         let remaining = (share * f32::from(area.width)).ceil() as u16;
-        let faded = if node.shape == Shape::Filled { theme.pale(node.hue) } else { theme.colors.raised };
+        let faded = if node.shape == Shape::Filled {
+            theme.pale_term_background(node.hue)
+        } else {
+            theme.colors.raised
+        };
         let edge = HALF_BLOCK.repeat(area.width.into());
         self.painter.write(last_row.as_position(), &edge, area.width, Style::new().fg(faded));
         self.painter.write(last_row.as_position(), &edge, remaining, Style::new().fg(color));
@@ -336,7 +344,7 @@ impl<'a> CardPainter<'a, '_> {
         let bar = whole.repeat(halves / 2) + &half.repeat(halves % 2);
 
         let style = if node.shape == Shape::Filled && theme.has_backgrounds() {
-            look.edge.fg(theme.pale(node.hue))
+            look.edge.fg(theme.pale_term_background(node.hue))
         } else if look.border.is_none() {
             look.edge
         } else if share < NEARLY_OUT {
@@ -379,7 +387,7 @@ impl<'a> CardPainter<'a, '_> {
             title.insert(0, ' ');
         }
         let x = row.x + u16::from(width(&title) < free.width.into());
-        self.painter.write((x, row.y), &title, room, over_edge(look.title));
+        self.painter.write((x, row.y), &title, room, style_on_border(look.title));
     }
 
     /// The symbol that stands for a role if there is no room for its name. A stale leader does not get that of a leader.
@@ -388,7 +396,11 @@ impl<'a> CardPainter<'a, '_> {
         let is_stale = node.row.superseded_role.is_some();
         let is_proposing = node.row.kind != CardKind::Usual && card.activity() == Activity::Leading;
         let activity = if is_proposing { Activity::Campaigning } else { card.activity() };
-        self.painter.theme.glyphs.role(card.up, card.paused, activity).filter(|_| !is_stale || card.paused)
+        self.painter
+            .theme
+            .glyphs
+            .role_symbol(card.up, card.paused, activity)
+            .filter(|_| !is_stale || card.paused)
     }
 
     /// The name with the role, from the longest form to the shortest. Only the last one lacks the role.
@@ -432,10 +444,9 @@ impl<'a> CardPainter<'a, '_> {
     /// The lines of the body and then the meter, each in the longest form that fits.
     fn lines(&self, node: &Node<'_>, look: &Look, room: u16) -> Vec<(String, Style)> {
         let Painter { theme, catalog, .. } = *self.painter;
-        let body =
-            node.row.card_lines.iter().map(|line| {
-                (self.painter.fitting(&line.text, room.into()), self.line_style(line, node, look))
-            });
+        let body = node.row.card_lines.iter().map(|line| {
+            (self.painter.text_fitting(&line.text, room.into()), self.line_style(line, node, look))
+        });
         let meter = node.row.vote_progress.iter().map(|meter| {
             let segments = self.segments(meter);
             let named = format!("{} {segments}", catalog.get(meter.text_key));
@@ -466,7 +477,7 @@ impl<'a> CardPainter<'a, '_> {
         let more = self.painter.theme.glyphs.more;
         let text = if width(text) + 2 <= room { format!(" {text} ") } else { cut(text, room, more) };
         let x = edge.right() - width(&text) as u16;
-        self.painter.write((x, edge.y), &text, edge.width, over_edge(style));
+        self.painter.write((x, edge.y), &text, edge.width, style_on_border(style));
     }
 
     /// A segment for each vote that is needed, filled if the node has it. A joint configuration needs two sets.

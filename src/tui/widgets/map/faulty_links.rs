@@ -1,6 +1,6 @@
 //! Single links that are cut or slow. Each gets a faint line, and on it a label that names the fault.
 
-use super::lines::{Owners, Stroke};
+use super::lines::{LineSet, Stroke};
 use super::{Map, cells_around};
 use crate::model::NodeId;
 
@@ -26,7 +26,7 @@ impl Map<'_, '_> {
     fn faulty_links(&self) -> Vec<FaultyLink> {
         let diagram = self.scene.diagram;
         let mut faulty = Vec::new();
-        for (links, fault) in [(&diagram.cuts, Fault::Cut), (&diagram.slow, Fault::Slow)] {
+        for (links, fault) in [(&diagram.cut_links, Fault::Cut), (&diagram.slow_links, Fault::Slow)] {
             for &(from, to) in links {
                 let is_one_way = !links.contains(&(to, from));
                 if is_one_way || from < to {
@@ -42,7 +42,7 @@ impl Map<'_, '_> {
         let style = self.painter.theme.faint;
         for link in self.faulty_links() {
             let stroke =
-                Stroke { owner: Owners::link(link.from, link.to), style, is_sparse: true, ascii: '.' };
+                Stroke { line_id: LineSet::link(link.from, link.to), style, is_dotted: true, ascii: '.' };
             self.lines.draw(&self.path(link.from, link.to), stroke);
         }
     }
@@ -62,17 +62,17 @@ impl Map<'_, '_> {
             Fault::Slow => (theme.glyphs.held, catalog.get("diagram.slow")),
         };
         let style = match link.fault {
-            Fault::Cut => theme.alert(),
-            Fault::Slow => theme.on(theme.colors.card),
+            Fault::Cut => theme.alert_tag(),
+            Fault::Slow => theme.text_on(theme.colors.card),
         };
 
         let arrow = if link.is_one_way { self.arrow(link.from, link.to) } else { "" };
         let whole = format!(" {} ", [sign, word, arrow].join(" ").trim_end());
         let brief = format!("{sign}{arrow}");
 
-        let own_line = Owners::link(link.from, link.to);
+        let own_line = LineSet::link(link.from, link.to);
         let cells = cells_around(&self.path(link.from, link.to), LABEL_POSITION);
-        for (text, may_cover) in [(&whole, own_line), (&brief, own_line), (&brief, Owners::ALL)] {
+        for (text, may_cover) in [(&whole, own_line), (&brief, own_line), (&brief, LineSet::ALL)] {
             if let Some(spot) = self.spot_on(&cells, text, may_cover) {
                 return self.put_label(spot, text, style);
             }

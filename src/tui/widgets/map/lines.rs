@@ -36,9 +36,9 @@ impl Dot {
 }
 
 /// The dots of a straight line. They are the same in both directions.
-pub fn between(start: Dot, end: Dot) -> Vec<Dot> {
+pub fn dots_between(start: Dot, end: Dot) -> Vec<Dot> {
     if end < start {
-        let mut dots = between(end, start);
+        let mut dots = dots_between(end, start);
         dots.reverse();
         return dots;
     }
@@ -61,27 +61,27 @@ fn blend(from: u16, to: u16, share: f32) -> u16 {
 
 /// A set of lines, as bits: one for each link between two nodes, and the highest for the partition.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Owners(u64);
+pub struct LineSet(u64);
 
-impl Owners {
-    pub const NONE: Owners = Owners(0);
-    pub const ALL: Owners = Owners(u64::MAX);
-    pub const PARTITION: Owners = Owners(1 << 63);
+impl LineSet {
+    pub const NONE: LineSet = LineSet(0);
+    pub const ALL: LineSet = LineSet(u64::MAX);
+    pub const PARTITION: LineSet = LineSet(1 << 63);
 
     /// The link between two nodes, in either direction.
-    pub fn link(from: NodeId, to: NodeId) -> Owners {
+    pub fn link(from: NodeId, to: NodeId) -> LineSet {
         let low = from.index().min(to.index());
         let high = from.index().max(to.index());
         // The pairs are numbered row by row in a triangle.
-        Owners(1 << (high * (high + 1) / 2 + low))
+        LineSet(1 << (high * (high + 1) / 2 + low))
     }
 
-    fn union(self, others: Owners) -> Owners {
-        Owners(self.0 | others.0)
+    fn union(self, others: LineSet) -> LineSet {
+        LineSet(self.0 | others.0)
     }
 
     /// Whether every line of `others` is in this set.
-    pub fn includes(self, others: Owners) -> bool {
+    pub fn includes(self, others: LineSet) -> bool {
         others.0 & !self.0 == 0
     }
 }
@@ -89,10 +89,10 @@ impl Owners {
 /// How a line is drawn.
 #[derive(Clone, Copy, Debug)]
 pub struct Stroke {
-    pub owner: Owners,
+    pub line_id: LineSet,
     pub style: Style,
     /// Whether every other dot is left out, which looks faint without colors too.
-    pub is_sparse: bool,
+    pub is_dotted: bool,
     /// The character that the line is made of without Unicode.
     pub ascii: char,
 }
@@ -101,21 +101,21 @@ pub struct Stroke {
 struct LineCell {
     /// The bits of the Braille pattern.
     dots: u8,
-    owners: Owners,
+    owners: LineSet,
     /// The index of the last stroke that has a dot here.
     stroke: u16,
 }
 
 /// The lines in an area.
-pub struct Lines {
+pub struct LineCanvas {
     area: Rect,
     cells: Vec<LineCell>,
     strokes: Vec<Stroke>,
 }
 
-impl Lines {
-    pub fn new(area: Rect) -> Lines {
-        Lines { area, cells: vec![LineCell::default(); area.area() as usize], strokes: Vec::new() }
+impl LineCanvas {
+    pub fn new(area: Rect) -> LineCanvas {
+        LineCanvas { area, cells: vec![LineCell::default(); area.area() as usize], strokes: Vec::new() }
     }
 
     fn index_of(&self, cell: Position) -> usize {
@@ -132,8 +132,8 @@ impl Lines {
             }
             let index = self.index_of(dot.cell());
             let cell = &mut self.cells[index];
-            cell.owners = cell.owners.union(stroke.owner);
-            if !stroke.is_sparse || step % 2 == 0 {
+            cell.owners = cell.owners.union(stroke.line_id);
+            if !stroke.is_dotted || step % 2 == 0 {
                 cell.dots |= BITS[usize::from(dot.y % DOTS_DOWN)][usize::from(dot.x % DOTS_ACROSS)];
                 cell.stroke = stroke_index;
             }
@@ -141,13 +141,13 @@ impl Lines {
     }
 
     /// The lines that pass through a part of one row.
-    pub fn owners(&self, part: Rect) -> Owners {
-        self.cells_in(part).iter().map(|cell| cell.owners).fold(Owners::NONE, Owners::union)
+    pub fn lines_through(&self, part: Rect) -> LineSet {
+        self.cells_in(part).iter().map(|cell| cell.owners).fold(LineSet::NONE, LineSet::union)
     }
 
     /// Whether no line passes through a part of one row.
     pub fn is_empty(&self, part: Rect) -> bool {
-        self.cells_in(part).iter().all(|cell| cell.owners == Owners::NONE)
+        self.cells_in(part).iter().all(|cell| cell.owners == LineSet::NONE)
     }
 
     fn cells_in(&self, part: Rect) -> &[LineCell] {

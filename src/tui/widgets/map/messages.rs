@@ -6,8 +6,8 @@
 //! A *card* is the box of a node, and a *spot* an area in which a label could go. Room is short, so each label has
 //! several forms, such as `Append(t2, x=1) →` and `Append →`, and the longest one that finds a spot is drawn.
 
-use super::lines::{Dot, Owners, Stroke};
-use super::{Flight, Map, MessageLabel, cells_around};
+use super::lines::{Dot, LineSet, Stroke};
+use super::{Map, MessageLabel, MovingMessage, cells_around};
 use crate::model::NodeId;
 use crate::util::text::grouped;
 use crate::util::text_layout::width;
@@ -26,7 +26,7 @@ pub struct Link<'a> {
     from: NodeId,
     to: NodeId,
     /// The messages. The first one is labeled.
-    flights: Vec<Flight<'a>>,
+    flights: Vec<MovingMessage<'a>>,
     /// The way that they can travel.
     path: Vec<Dot>,
     crosses_partition: bool,
@@ -45,13 +45,13 @@ enum Prominence {
 }
 
 impl Link<'_> {
-    fn first(&self) -> &Flight<'_> {
+    fn first(&self) -> &MovingMessage<'_> {
         &self.flights[0]
     }
 
     /// Whether none of the messages will arrive.
     fn is_undeliverable(&self) -> bool {
-        self.flights.iter().all(|flight| !flight.message.arrives || flight.is_lost)
+        self.flights.iter().all(|flight| !flight.message.can_arrive || flight.is_lost)
     }
 
     /// Whether the messages are still in flight, although none of them can arrive.
@@ -76,8 +76,8 @@ impl Link<'_> {
         self.crosses_partition && self.is_blocked() && self.prominence != Prominence::Hidden
     }
 
-    fn owner(&self) -> Owners {
-        Owners::link(self.from, self.to)
+    fn owner(&self) -> LineSet {
+        LineSet::link(self.from, self.to)
     }
 }
 
@@ -91,12 +91,12 @@ impl<'a> Map<'a, '_> {
         // arrive.
         flights.sort_by_key(|flight| {
             let is_selected = Some(flight.message.id) == selected;
-            (Reverse(is_selected), Reverse(flight.progress.is_some()), Reverse(flight.message.arrives))
+            (Reverse(is_selected), Reverse(flight.progress.is_some()), Reverse(flight.message.can_arrive))
         });
 
         let by_link =
             grouped(flights.into_iter().map(|flight| ((flight.message.from, flight.message.to), flight)));
-        let groups = &self.scene.diagram.groups;
+        let groups = &self.scene.diagram.partition_groups;
         let mut links = Vec::new();
         for ((from, to), flights) in by_link {
             let is_selected = Some(flights[0].message.id) == selected;
@@ -138,15 +138,15 @@ impl<'a> Map<'a, '_> {
         // Where lines cross, the last one gives the cell its color.
         for link in links.iter().rev().filter(|link| link.prominence != Prominence::Hidden) {
             let is_faint = link.is_undeliverable();
-            let is_sparse = is_faint && !theme.has_backgrounds();
+            let is_dotted = is_faint && !theme.has_backgrounds();
             let style = if link.ends_at_partition() {
                 theme.faint
             } else if is_faint {
                 theme.border
             } else {
-                theme.candidate_text(link.first().message.hue, link.first().rival)
+                theme.candidate_text(link.first().message.hue, link.first().rival_candidate)
             };
-            self.lines.draw(&link.path, Stroke { owner: link.owner(), style, is_sparse, ascii: '.' });
+            self.lines.draw(&link.path, Stroke { line_id: link.owner(), style, is_dotted, ascii: '.' });
         }
     }
 
@@ -202,7 +202,7 @@ impl<'a> Map<'a, '_> {
     /// Puts the label of the selected message on its line, if necessary over other lines too.
     fn label_on_line(&mut self, link: &Link<'_>, cells: &[Position]) -> Option<MessageLabel> {
         let forms = self.label_forms(link);
-        for may_cover in [link.owner(), Owners::ALL] {
+        for may_cover in [link.owner(), LineSet::ALL] {
             for text in &forms {
                 if let Some(spot) = self.spot_on(cells, text, may_cover) {
                     return Some(self.put_message(link, spot, text));
@@ -236,7 +236,7 @@ impl<'a> Map<'a, '_> {
         near: Position,
     ) -> Option<MessageLabel> {
         let arrow = self.arrow(link.from, link.to);
-        let on_line = self.spot_on(cells, arrow, Owners::ALL);
+        let on_line = self.spot_on(cells, arrow, LineSet::ALL);
         let spot = on_line.or_else(|| self.spot_near(near, arrow, |_| true))?;
         Some(self.put_message(link, spot, arrow))
     }
@@ -251,7 +251,7 @@ impl<'a> Map<'a, '_> {
         for link in links.iter().filter(|link| !link.is_selected) {
             let text = &link.first().message.label;
             let cells = self.label_cells(link, links);
-            let is_repeated = labeled_texts.contains(&text) && !self.scene.has_all_loops;
+            let is_repeated = labeled_texts.contains(&text) && !self.scene.shows_all_self_messages;
 
             if let Some(label) = self.try_label(link, &cells, is_repeated) {
                 labels.push(label);
@@ -363,7 +363,7 @@ impl<'a> Map<'a, '_> {
 
     /// Whether the label of a link may have this text, which includes the contents of its first message.
     fn shows_contents(&self, link: &Link<'_>, text: &str) -> bool {
-        let is_wanted = self.scene.has_contents && (link.is_selected || link.flights.len() == 1);
+        let is_wanted = self.scene.shows_message_contents && (link.is_selected || link.flights.len() == 1);
         // A long label would hide its line.
         let has_room = width(text) <= usize::from(self.area.width) / 3;
         is_wanted && has_room && !link.is_undeliverable()
@@ -404,12 +404,12 @@ impl<'a> Map<'a, '_> {
     }
 
     /// The style of a message's label or dot.
-    fn message_style(&self, flight: &Flight<'_>) -> Style {
+    fn message_style(&self, flight: &MovingMessage<'_>) -> Style {
         let theme = self.painter.theme;
         if flight.is_lost {
             theme.bad.not_bold()
-        } else if flight.message.arrives {
-            theme.candidate_text(flight.message.hue, flight.rival)
+        } else if flight.message.can_arrive {
+            theme.candidate_text(flight.message.hue, flight.rival_candidate)
         } else {
             theme.dim
         }

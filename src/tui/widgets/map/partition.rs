@@ -6,7 +6,7 @@
 //! A *card* is the box of a node. Lines are made of Braille *dots*, of which a cell
 //! has two across and four down. A *spot* is an area of one row in which a label could go.
 
-use super::lines::{Dot, Lines, Owners, Stroke, between};
+use super::lines::{Dot, LineCanvas, LineSet, Stroke, dots_between};
 use super::{Map, Seat};
 use crate::diagram::contents::group_of;
 use crate::diagram::placement::Placement;
@@ -82,7 +82,8 @@ impl Partition {
             let mates = card_areas
                 .iter()
                 .filter(|other| other.node != card_area.node && group_of(&self.groups, other.node) == group);
-            let paths = mates.map(|mate| between(Dot::middle_of(card_area.area), Dot::middle_of(mate.area)));
+            let paths =
+                mates.map(|mate| dots_between(Dot::middle_of(card_area.area), Dot::middle_of(mate.area)));
             paths.min_by_key(Vec::len).is_some_and(|path| self.crossing(&path, card_area.node).is_some())
         })
     }
@@ -134,7 +135,7 @@ impl Partition {
     /// The letter of a node's group, if no line separates the groups.
     pub(super) fn letter(&self, node: NodeId) -> Option<char> {
         match self.border {
-            Border::Letters => Some(letter_of(group_of(&self.groups, node))),
+            Border::Letters => Some(group_letter(group_of(&self.groups, node))),
             _ => None,
         }
     }
@@ -223,7 +224,8 @@ fn angle(card_area: &Seat, center: Dot) -> f32 {
 fn straight_border(groups: &[NodeSet], card_areas: &[Seat]) -> Option<Border> {
     let [_, second] = groups else { return None };
     let card_areas = card_areas.iter().map(|card_area| (card_area.node, to_area(card_area.area))).collect();
-    let (gap, (across, down), offset) = Placement { card_areas, ..Placement::default() }.gap(*second);
+    let (gap, (across, down), offset) =
+        Placement { card_areas, ..Placement::default() }.partition_gap(*second);
     if gap < MIN_GAP {
         return None;
     }
@@ -232,7 +234,7 @@ fn straight_border(groups: &[NodeSet], card_areas: &[Seat]) -> Option<Border> {
 }
 
 /// The name of the group with this index.
-pub fn letter_of(group: usize) -> char {
+pub fn group_letter(group: usize) -> char {
     char::from(b'A' + group as u8)
 }
 
@@ -251,7 +253,7 @@ impl Map<'_, '_> {
     pub(super) fn draw_partition(&mut self) {
         let Some(partition) = &self.partition else { return };
         let style = self.painter.theme.bad.not_bold();
-        let stroke = Stroke { owner: Owners::PARTITION, style, is_sparse: false, ascii: 'x' };
+        let stroke = Stroke { line_id: LineSet::PARTITION, style, is_dotted: false, ascii: 'x' };
         self.lines.draw(&partition.line(self.area), stroke);
     }
 
@@ -268,7 +270,7 @@ impl Map<'_, '_> {
     }
 
     /// Names the line near the center of the map, if possible where no message will ever pass.
-    fn label_line(&mut self, every_link: &Lines) {
+    fn label_line(&mut self, every_link: &LineCanvas) {
         let text = format!(" {} ", self.painter.catalog.get("map.partition"));
         let center = Dot::middle_of(self.area).cell();
 
@@ -276,23 +278,24 @@ impl Map<'_, '_> {
             .spot_near(center, &text, |spot| self.is_on_line(spot) && every_link.is_empty(spot))
             .or_else(|| self.spot_near(center, &text, |spot| self.is_on_line(spot)));
         if let Some(spot) = spot {
-            self.put_label(spot, &text, self.painter.theme.alert());
+            self.put_label(spot, &text, self.painter.theme.alert_tag());
         }
     }
 
     /// Whether the line of the partition passes through the middle of a place, and no other line touches it.
     fn is_on_line(&self, spot: Rect) -> bool {
         let middle = Rect { x: spot.x + spot.width / 2, width: 1, ..spot };
-        self.lines.owners(middle) == Owners::PARTITION && self.lines.owners(spot) == Owners::PARTITION
+        self.lines.lines_through(middle) == LineSet::PARTITION
+            && self.lines.lines_through(spot) == LineSet::PARTITION
     }
 
     /// The lines that a message could travel on. A label that keeps off them need not move when messages come and go.
-    fn every_link(&self) -> Lines {
-        let mut lines = Lines::new(self.area);
+    fn every_link(&self) -> LineCanvas {
+        let mut lines = LineCanvas::new(self.area);
         for (index, card_area) in self.seats.iter().enumerate() {
             for other in &self.seats[..index] {
-                let owner = Owners::link(card_area.node, other.node);
-                let stroke = Stroke { owner, style: Style::new(), is_sparse: false, ascii: ' ' };
+                let line_id = LineSet::link(card_area.node, other.node);
+                let stroke = Stroke { line_id, style: Style::new(), is_dotted: false, ascii: ' ' };
                 lines.draw(&self.path(card_area.node, other.node), stroke);
             }
         }
@@ -300,9 +303,9 @@ impl Map<'_, '_> {
     }
 
     /// Writes the size of a group near its cards, at the least crowded place where it fits.
-    fn label_side(&mut self, partition: &Partition, group: usize, every_link: &Lines) {
+    fn label_side(&mut self, partition: &Partition, group: usize, every_link: &LineCanvas) {
         let members = partition.groups[group];
-        let Some(size) = size_text(self.scene.table, self.seats.len(), members) else { return };
+        let Some(size) = group_size_text(self.scene.table, self.seats.len(), members) else { return };
         let cards = members.iter().filter_map(|node| self.seat(node));
         let center = self.outer_part(cards.reduce(Rect::union).unwrap_or(self.area));
 
@@ -326,7 +329,7 @@ impl Map<'_, '_> {
             return sizes.into();
         }
 
-        let letter = letter_of(group);
+        let letter = group_letter(group);
         let nodes = self.painter.catalog.names().join(partition.groups[group].iter(), " ");
         let with_nodes = sizes.iter().map(|size| format!("{letter} ({nodes}) = {size}"));
         let without_nodes = sizes.iter().map(|size| format!("{letter} = {size}"));
@@ -343,7 +346,7 @@ impl Map<'_, '_> {
         )
     }
 
-    fn has_clearance(&self, spot: Rect, clearance: Clearance, every_link: &Lines) -> bool {
+    fn has_clearance(&self, spot: Rect, clearance: Clearance, every_link: &LineCanvas) -> bool {
         if clearance >= Clearance::OffEveryLink && !every_link.is_empty(spot) {
             return false;
         }
@@ -360,11 +363,11 @@ impl Map<'_, '_> {
     /// Whether the line of the partition passes right above or below a place.
     fn touches_partition(&self, spot: Rect) -> bool {
         let rows_around = [spot.y.saturating_sub(1), spot.y + 1].map(|y| Rect { y, ..spot });
-        rows_around.iter().any(|row| self.lines.owners(*row).includes(Owners::PARTITION))
+        rows_around.iter().any(|row| self.lines.lines_through(*row).includes(LineSet::PARTITION))
     }
 }
 
 /// "minority: 2 of 5". There is no such text if the map leaves out some nodes.
-pub fn size_text(table: &NodeTable, shown_nodes: usize, group: NodeSet) -> Option<UiText> {
+pub fn group_size_text(table: &NodeTable, shown_nodes: usize, group: NodeSet) -> Option<UiText> {
     table.describe_partition_side(group).filter(|_| table.rows.len() == shown_nodes)
 }

@@ -8,7 +8,7 @@
 //! 3. All entries shrink, as in Figure 7 of the Raft paper, and those around the *focus* stay in view.
 
 use super::TableView;
-use super::tiles::{self, Form, MARK_WIDTH, PADDING};
+use super::tiles::{self, MARK_WIDTH, PADDING, TileForm};
 use crate::i18n::MessageCatalog;
 use crate::model::overview::{GridColumn, Tile};
 use crate::tui::widgets::paint::Wording;
@@ -21,43 +21,43 @@ const NEWEST_WHOLE: u64 = 2;
 /// The number of shrunken columns before the focus that take priority over those after it.
 const SHRUNKEN_CONTEXT: usize = 3;
 /// The form of a tile that keeps its value in a crowded grid.
-const SHORT: Form = Form::Whole(Wording::Short);
+const SHORT: TileForm = TileForm::Whole(Wording::Short);
 
 /// A column as it is drawn.
 pub(super) struct PlacedColumn<'a> {
     pub column: &'a GridColumn,
     pub heading: String,
-    pub form: Form,
+    pub tile_form: TileForm,
     /// The blanks before it.
-    pub gap: usize,
+    pub gap_before: usize,
     pub width: usize,
 }
 
 /// The room for a grid.
 #[derive(Clone, Copy)]
-pub(super) struct Fitting<'a, 'v> {
+pub(super) struct GridSpace<'a, 'v> {
     pub view: &'v TableView<'a>,
     pub catalog: &'v MessageCatalog,
     /// The width, including a gap before the first column.
-    pub room: usize,
+    pub width: usize,
     /// The blanks before a column of whole tiles.
-    pub gap: usize,
+    pub column_gap: usize,
 }
 
-impl<'a> Fitting<'a, '_> {
+impl<'a> GridSpace<'a, '_> {
     /// The columns to draw. Agreed entries shrink to leave `margin` free at the right.
     pub fn columns(self, margin: usize) -> Vec<PlacedColumn<'a>> {
         let all = &self.view.table.grid.columns;
         let has_ballots = all.iter().any(|column| column.ballot_summary.is_some());
-        let narrowed = Fitting { room: self.room.saturating_sub(margin), ..self };
+        let narrowed = GridSpace { width: self.width.saturating_sub(margin), ..self };
 
-        if self.view.shrinks && !has_ballots {
+        if self.view.shrinks_entries && !has_ballots {
             let with_values = narrowed.shrinking_agreed().or_else(|| self.shrinking_agreed());
-            return with_values.unwrap_or_else(|| self.around_focus(Form::Shrunken));
+            return with_values.unwrap_or_else(|| self.around_focus(TileForm::Shrunken));
         }
 
-        let full = self.around_focus(Form::Whole(Wording::Full));
-        if full.len() == all.len() && !self.view.shrinks { full } else { self.around_focus(SHORT) }
+        let full = self.around_focus(TileForm::Whole(Wording::Full));
+        if full.len() == all.len() && !self.view.shrinks_entries { full } else { self.around_focus(SHORT) }
     }
 
     /// Steps 1 and 2. Returns `None` if the entries that must keep their values do not fit.
@@ -67,11 +67,11 @@ impl<'a> Fitting<'a, '_> {
 
         // The columns are collected from the newest to the oldest, each as narrow as it may be.
         let mut placed = Vec::new();
-        let mut free = self.room;
+        let mut free = self.width;
         for (index, column) in all.iter().enumerate().rev() {
             let narrowest =
-                self.measure(column, if self.keeps_value(column) { SHORT } else { Form::Shrunken });
-            match free.checked_sub(narrowest.gap + narrowest.width) {
+                self.measure(column, if self.keeps_value(column) { SHORT } else { TileForm::Shrunken });
+            match free.checked_sub(narrowest.gap_before + narrowest.width) {
                 Some(rest) => free = rest,
                 None if index >= first_kept => return None,
                 None => break,
@@ -80,9 +80,11 @@ impl<'a> Fitting<'a, '_> {
         }
 
         // The rest of the room gives the newest ones their values back.
-        for shrunken in placed.iter_mut().filter(|placed| placed.form.is_shrunken()) {
+        for shrunken in placed.iter_mut().filter(|placed| placed.tile_form.is_shrunken()) {
             let whole = self.measure(shrunken.column, SHORT);
-            let Some(rest) = (free + shrunken.width).checked_sub(whole.gap + whole.width) else { break };
+            let Some(rest) = (free + shrunken.width).checked_sub(whole.gap_before + whole.width) else {
+                break;
+            };
             free = rest;
             *shrunken = whole;
         }
@@ -109,7 +111,7 @@ impl<'a> Fitting<'a, '_> {
         }
         let tiles = || column.tiles.iter().flatten();
         let Some(first) = tiles().find(|tile| !tile.epoch_label.is_empty()) else { return false };
-        let is_decided = self.view.commits && tiles().any(|tile| tile.committed);
+        let is_decided = self.view.marks_committed && tiles().any(|tile| tile.committed);
         is_decided || !tiles().any(|tile| tile.has_other_epoch(first))
     }
 
@@ -123,10 +125,13 @@ impl<'a> Fitting<'a, '_> {
     }
 
     /// Finds the heading and the width of a column in this form. One that is wider than all the room is cut.
-    fn measure(self, column: &'a GridColumn, form: Form) -> PlacedColumn<'a> {
+    fn measure(self, column: &'a GridColumn, form: TileForm) -> PlacedColumn<'a> {
         let grid = &self.view.table.grid;
-        let form =
-            if form.is_shrunken() && self.shrinks_to_values(column) { Form::ShrunkenToValue } else { form };
+        let form = if form.is_shrunken() && self.shrinks_to_values(column) {
+            TileForm::ShrunkenToValue
+        } else {
+            form
+        };
         let mut entries = self.entries(column);
         // The bar of a snapshot reaches across the columns before it, if there are any.
         if grid.columns[0].position == column.position {
@@ -138,34 +143,34 @@ impl<'a> Fitting<'a, '_> {
         if form.is_shrunken() {
             let heading = column.position.to_string();
             let width = (text_width + PADDING).max(heading.len() + 1);
-            return PlacedColumn { column, heading, form, gap: 0, width };
+            return PlacedColumn { column, heading, tile_form: form, gap_before: 0, width };
         }
 
         // A log reserves room for the commit mark, so that a commit does not move the columns.
         let is_log = entries.iter().any(|tile| !tile.epoch_label.is_empty() || tile.committed);
-        let mark_width = if is_log && self.view.commits { MARK_WIDTH } else { 0 };
+        let mark_width = if is_log && self.view.marks_committed { MARK_WIDTH } else { 0 };
 
         let heading = self.catalog.format(&column.heading);
         let wanted = (text_width + mark_width).max(width(&heading)) + PADDING;
-        let width = wanted.min(MAX_TILE_WIDTH).min(self.room.saturating_sub(self.gap));
-        PlacedColumn { column, heading, form, gap: self.gap, width }
+        let width = wanted.min(MAX_TILE_WIDTH).min(self.width.saturating_sub(self.column_gap));
+        PlacedColumn { column, heading, tile_form: form, gap_before: self.column_gap, width }
     }
 
     /// The columns around the focus that fit, all in one form.
-    fn around_focus(self, form: Form) -> Vec<PlacedColumn<'a>> {
+    fn around_focus(self, form: TileForm) -> Vec<PlacedColumn<'a>> {
         let grid = &self.view.table.grid;
         let focus = grid.columns.partition_point(|column| column.position <= grid.focus).saturating_sub(1);
         let (before, from_focus) = grid.columns.split_at(focus);
 
         // The number of columns before the focus that take priority over those after it.
         let context = match form {
-            _ if self.view.ends_at_focus => before.len(),
-            Form::Shrunken | Form::ShrunkenToValue => SHRUNKEN_CONTEXT,
-            Form::Whole(_) => 1,
+            _ if self.view.ends_at_grid_focus => before.len(),
+            TileForm::Shrunken | TileForm::ShrunkenToValue => SHRUNKEN_CONTEXT,
+            TileForm::Whole(_) => 1,
         };
 
         // The focus comes first, then a little of what precedes it, then whatever else fits.
-        let mut free = self.room;
+        let mut free = self.width;
         let mut right = self.take(from_focus.iter().take(1), form, &mut free);
         let mut left = self.take(before.iter().rev().take(context), form, &mut free);
         right.extend(self.take(from_focus.iter().skip(right.len()), form, &mut free));
@@ -180,13 +185,13 @@ impl<'a> Fitting<'a, '_> {
     fn take(
         self,
         columns: impl Iterator<Item = &'a GridColumn>,
-        form: Form,
+        form: TileForm,
         free: &mut usize,
     ) -> Vec<PlacedColumn<'a>> {
         let mut taken = Vec::new();
         for column in columns {
             let placed = self.measure(column, form);
-            let Some(rest) = free.checked_sub(placed.gap + placed.width) else { break };
+            let Some(rest) = free.checked_sub(placed.gap_before + placed.width) else { break };
             *free = rest;
             taken.push(placed);
         }

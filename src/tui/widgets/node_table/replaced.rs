@@ -5,8 +5,8 @@
 //! n2   t1 x=1 ✓   t2 x=3 ✓  ◂ replaced t1 x=2
 //! ```
 
-use super::observations::{self, GOOD_PLACES, LAST_PLACES, Margin, Place, Site};
-use super::tiles::{self, Form};
+use super::observations::{self, GOOD_PLACES, LAST_PLACES, RemarkPlacement, RowMargin, Site};
+use super::tiles::{self, TileForm};
 use crate::model::overview::{Grid, Observation, ReplacedEntry};
 use crate::model::{NodeSet, UiText};
 use crate::tui::widgets::paint::{Painter, Wording};
@@ -21,8 +21,8 @@ const GAP: u16 = 4;
 pub(super) fn draw<'a>(
     painter: &mut Painter<'_>,
     grid: &'a Grid,
-    margins: Vec<Margin>,
-) -> (Vec<Margin>, Vec<&'a Observation>) {
+    margins: Vec<RowMargin>,
+) -> (Vec<RowMargin>, Vec<&'a Observation>) {
     let mut free = Vec::new();
     let mut observations: Vec<&Observation> = grid.observations.iter().collect();
     for margin in margins {
@@ -46,17 +46,18 @@ pub(super) fn draw<'a>(
 fn note(
     painter: &Painter<'_>,
     entries: &[&ReplacedEntry],
-    margin: &Margin,
+    margin: &RowMargin,
     grid: &Grid,
 ) -> Option<(Rect, String)> {
     let catalog = painter.catalog;
     let position = entries.first()?.position;
-    let names = entries.iter().map(|entry| tiles::text(&entry.tile, Form::Whole(Wording::Short), catalog));
+    let names =
+        entries.iter().map(|entry| tiles::text(&entry.tile, TileForm::Whole(Wording::Short), catalog));
     let text = UiText::plain("table.replaced")
         .with("text", join(names, &catalog.comma()))
         .with("count", entries.len());
 
-    GOOD_PLACES.into_iter().chain(LAST_PLACES).find_map(|Place { wording, site }| {
+    GOOD_PLACES.into_iter().chain(LAST_PLACES).find_map(|RemarkPlacement { wording, site }| {
         let words = wording.format(&text, catalog);
         let note = match site {
             Site::Adjoining => format!("{} {words}", painter.theme.glyphs.pointer),
@@ -64,7 +65,7 @@ fn note(
                 format!(" {}", observations::with_column(words, position, NodeSet::default(), grid, catalog))
             }
         };
-        let room = margin.room(site, Some(position));
+        let room = margin.area_for_remark(site, Some(position));
         (width(&note) <= room.width.into()).then_some((room, note))
     })
 }

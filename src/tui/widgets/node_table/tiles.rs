@@ -16,7 +16,7 @@ const SHRUNKEN_VALUE_WIDTH: usize = 6;
 
 /// How much a tile says.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Form {
+pub(super) enum TileForm {
     /// The term and the command, such as `t2 x=1 ✓`.
     Whole(Wording),
     /// Only the term, such as `t2✓`. The first cell of its column is a gap.
@@ -25,9 +25,9 @@ pub(super) enum Form {
     ShrunkenToValue,
 }
 
-impl Form {
+impl TileForm {
     pub fn is_shrunken(self) -> bool {
-        matches!(self, Form::Shrunken | Form::ShrunkenToValue)
+        matches!(self, TileForm::Shrunken | TileForm::ShrunkenToValue)
     }
 
     /// The screen column of the mark of a tile in this cell.
@@ -38,37 +38,39 @@ impl Form {
 }
 
 /// The text of a tile, without its mark.
-pub(super) fn text(tile: &Tile, form: Form, catalog: &MessageCatalog) -> String {
+pub(super) fn text(tile: &Tile, form: TileForm, catalog: &MessageCatalog) -> String {
     match form {
-        Form::Whole(wording) if tile.epoch_label.is_empty() => wording.format(&tile.text, catalog),
-        Form::Whole(wording) => format!("{} {}", tile.epoch_label, wording.format(&tile.text, catalog)),
-        Form::Shrunken
+        TileForm::Whole(wording) if tile.epoch_label.is_empty() => wording.format(&tile.text, catalog),
+        TileForm::Whole(wording) => format!("{} {}", tile.epoch_label, wording.format(&tile.text, catalog)),
+        TileForm::Shrunken
             if tile.epoch_label.is_empty() || matches!(tile.short_form, TileShortForm::Letter(_)) =>
         {
             tile.short_form.to_string()
         }
-        Form::Shrunken => tile.epoch_label.clone(),
-        Form::ShrunkenToValue => cut(&Wording::Short.format(&tile.text, catalog), SHRUNKEN_VALUE_WIDTH, "…"),
+        TileForm::Shrunken => tile.epoch_label.clone(),
+        TileForm::ShrunkenToValue => {
+            cut(&Wording::Short.format(&tile.text, catalog), SHRUNKEN_VALUE_WIDTH, "…")
+        }
     }
 }
 
 /// Draws a tile and its mark.
-pub(super) fn draw(view: &TableView<'_>, painter: &mut Painter<'_>, cell: Rect, tile: &Tile, form: Form) {
+pub(super) fn draw(view: &TableView<'_>, painter: &mut Painter<'_>, cell: Rect, tile: &Tile, form: TileForm) {
     let theme = painter.theme;
-    let is_committed = tile.committed && view.commits;
+    let is_committed = tile.committed && view.marks_committed;
     let has_mark = is_committed || tile.is_doomed;
     let mark_width = if has_mark && !form.is_shrunken() { MARK_WIDTH } else { 0 };
     let room = usize::from(cell.width).saturating_sub(PADDING + mark_width);
 
     let mut label = text(tile, form, painter.catalog);
     if width(&label) > room {
-        label = cut(&text(tile, Form::Whole(Wording::Short), painter.catalog), room, theme.glyphs.more);
+        label = cut(&text(tile, TileForm::Whole(Wording::Short), painter.catalog), room, theme.glyphs.more);
     }
 
     // A view that hides commits must not give them away by their color.
     let style = if tile.is_rejection {
         theme.bad.not_bold()
-    } else if tile.is_saturated && (view.commits || !tile.committed) {
+    } else if tile.is_saturated && (view.marks_committed || !tile.committed) {
         theme.entry_style(tile.hue, true).bold()
     } else {
         theme.entry_style(tile.hue, false)
@@ -84,7 +86,7 @@ pub(super) fn draw(view: &TableView<'_>, painter: &mut Painter<'_>, cell: Rect, 
 
     let mark_at = (form.mark_column(cell), cell.y);
     if tile.is_doomed {
-        painter.put(cell, mark_at, theme.glyphs.no, theme.alert());
+        painter.put(cell, mark_at, theme.glyphs.no, theme.alert_tag());
     } else if is_committed {
         painter.put(cell, mark_at, theme.glyphs.yes, style);
     }

@@ -81,7 +81,7 @@ fn find_label(buttons: &[(&str, &str)], key: &str, catalog: &MessageCatalog) -> 
 }
 
 /// A text of the lab from its parts, each with whether it is a key.
-pub fn with_buttons<'t>(
+pub fn text_with_button_labels<'t>(
     look: Look,
     parts: impl IntoIterator<Item = (&'t str, bool)>,
     catalog: &MessageCatalog,
@@ -89,13 +89,13 @@ pub fn with_buttons<'t>(
     let mut spans = Vec::new();
     for (text, is_key) in parts {
         let words = if is_key { lab_button_label(text, catalog) } else { text.into() };
-        spans.push(Span { text: words, style: Style { key: is_key, ..Style::default() } });
+        spans.push(Span { text: words, style: Style { is_key_name: is_key, ..Style::default() } });
     }
     Item { look, blocks: vec![Block { spans, ..Block::default() }], ..Item::default() }
 }
 
 /// Replaces the keys in the texts of a mission with the lab's buttons.
-pub fn name_lab_buttons(items: &mut [SheetItem], catalog: &MessageCatalog) {
+pub fn replace_keys_with_buttons(items: &mut [SheetItem], catalog: &MessageCatalog) {
     let spans = items.iter_mut().flat_map(|item| &mut item.blocks).flat_map(|block| &mut block.spans);
     for span in spans.filter(|span| is_key(span)) {
         span.text = lab_button_label(&span.text, catalog);
@@ -104,11 +104,11 @@ pub fn name_lab_buttons(items: &mut [SheetItem], catalog: &MessageCatalog) {
 
 /// Whether a span names a key. The separator of table cells is marked as both a key and a value.
 pub fn is_key(span: &Span) -> bool {
-    span.style.key && !span.style.value
+    span.style.is_key_name && !span.style.is_placeholder_value
 }
 
 /// An item of a page. Answers and messages become buttons.
-pub fn of_sheet(item: SheetItem, catalog: &MessageCatalog) -> Option<Item> {
+pub fn from_sheet_item(item: SheetItem, catalog: &MessageCatalog) -> Option<Item> {
     if item.blocks.is_empty() {
         return None;
     }
@@ -116,24 +116,26 @@ pub fn of_sheet(item: SheetItem, catalog: &MessageCatalog) -> Option<Item> {
     let (look, mark) = match item.role {
         TextRole::Important => (Look::Strong, ""),
         TextRole::Explanation => (Look::Plain, ""),
-        TextRole::Earlier | TextRole::OtherOption => (Look::Dim, ""),
+        TextRole::EarlierText | TextRole::OtherOption => (Look::Dim, ""),
         TextRole::Conclusion => (Look::Conclusion, ""),
         TextRole::Hint => (Look::Hint, ""),
-        TextRole::Condition(met) => (Look::Plain, if met { UNICODE.yes } else { UNICODE.follower }),
+        TextRole::Condition { is_met: met } => {
+            (Look::Plain, if met { UNICODE.yes } else { UNICODE.follower })
+        }
         TextRole::NewRule => (Look::Strong, UNICODE.star),
-        TextRole::BrokenCondition => (Look::Plain, UNICODE.no),
-        TextRole::Answer(false) => (Look::Wrong, UNICODE.no),
-        TextRole::Answer(true) | TextRole::Right => (Look::Right, UNICODE.yes),
-        TextRole::OpenOption(_) | TextRole::Message(_) => (Look::Choice, ""),
+        TextRole::ConditionNoLongerMet => (Look::Plain, UNICODE.no),
+        TextRole::Answer { is_correct: false } => (Look::Wrong, UNICODE.no),
+        TextRole::Answer { is_correct: true } | TextRole::CorrectOption => (Look::Right, UNICODE.yes),
+        TextRole::OpenOption { .. } | TextRole::Message { .. } => (Look::Choice, ""),
     };
     let (name, commands) = match item.click {
         Click::None => (String::new(), vec![]),
-        Click::Option(index) => (format!("option-{index}"), vec![UiCommand::SelectIndex(index)]),
-        Click::Message(id) => (format!("message-{id}"), vec![UiCommand::SelectMessage(id)]),
-        Click::Next => ("go-on".into(), vec![UiCommand::NextLesson]),
-        Click::Lesson => ("lesson".into(), vec![UiCommand::Open]),
-        Click::Exam => ("exam".into(), vec![UiCommand::Exam]),
-        Click::Leave => ("stop".into(), vec![UiCommand::Close]),
+        Click::ChooseOption(index) => (format!("option-{index}"), vec![UiCommand::SelectIndex(index)]),
+        Click::ChooseMessage { id } => (format!("message-{id}"), vec![UiCommand::SelectMessage(id)]),
+        Click::NextLesson => ("go-on".into(), vec![UiCommand::NextLesson]),
+        Click::OpenNamedLesson => ("lesson".into(), vec![UiCommand::OpenSelected]),
+        Click::OpenExam => ("exam".into(), vec![UiCommand::OpenExam]),
+        Click::LeaveLesson => ("stop".into(), vec![UiCommand::Close]),
     };
 
     let mut blocks = item.blocks;
@@ -142,8 +144,11 @@ pub fn of_sheet(item: SheetItem, catalog: &MessageCatalog) -> Option<Item> {
     }
 
     // The choice to continue is highlighted in a terminal because `space` takes it, but nobody has selected it.
-    let is_highlighted = matches!(item.role, TextRole::OpenOption(true) | TextRole::Message(true));
-    let selected = is_highlighted && item.click != Click::Next;
+    let is_highlighted = matches!(
+        item.role,
+        TextRole::OpenOption { is_selected: true } | TextRole::Message { is_selected: true }
+    );
+    let selected = is_highlighted && item.click != Click::NextLesson;
     Some(Item { name, look, mark, blocks, selected, commands, ..Item::default() })
 }
 

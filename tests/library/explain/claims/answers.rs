@@ -33,7 +33,7 @@ pub fn holds(claim: &Claim<'_>) -> Option<bool> {
         let is_abandoned = matches!(request(moment)?.status, RequestStatus::Unknown);
         return Some(was_pending && is_abandoned && is_crash == key.ends_with("crash"));
     }
-    let Question::Why(Subject::Answer(number)) = claim.question else { return None };
+    let Question::Why(Subject::ClientReply { request: number }) = claim.question else { return None };
     let is = |facts: &Facts, kind: fn(&RequestStatus) -> bool| {
         facts.clients.get(number - 1).is_some_and(|it| kind(&it.status))
     };

@@ -338,7 +338,8 @@ fn heavy_what_is_said_about_any_timeout_of_a_messy_run_is_true() {
             let run = Run::random(protocol, seed, &mut Rng(seed));
             let mut past = CausalHistory::new(run.session.history());
             for step in run.steps.iter().filter(|step| is_repeatable(step)) {
-                let answer = Subject::Moment(past.id(step.number)).answer(&mut past, run.now()).unwrap();
+                let answer =
+                    Subject::Moment(past.moment_of_step(step.number)).answer(&mut past, run.now()).unwrap();
                 for text in &answer.sentences {
                     let claim = Claim { run: &run, question: &Question::Offered, text };
                     // Other tests check the deeds that an answer quotes.

@@ -312,21 +312,21 @@ fn is_blocked(sim: &dyn Simulation, random: &mut Rng) -> bool {
 pub fn dead_end_holds(run: &Run, random: &mut Rng) -> (String, bool) {
     let sim = run.session.cluster();
     let bounds = Bounds { states: Some(by_tier(100, 500)), ..search::dead_end_bounds_from(sim) };
-    let mut search = Search::dead_end(sim, &bounds, 1).unwrap();
+    let mut search = Search::for_dead_end(sim, &bounds, 1).unwrap();
     search.advance(u64::MAX).unwrap();
     let report = search.report();
-    let answer = report.answer(&MessageCatalog::from_entries(""));
+    let answer = report.result_sentence(&MessageCatalog::from_entries(""));
     let key = answer.split(' ').next().unwrap();
     let goal = synod::expr::CompiledExpr::new(search.goal_text(), sim.profile(), sim.config().nodes).unwrap();
     let is_open = |facts: &Facts| Some(!goal.holds(facts).unwrap());
     let is_bounded = Language::En.catalog().get(key).contains("bounds");
     let holds = match &report.verdict {
-        DeadEndVerdict::Alive(events) => {
+        DeadEndVerdict::CanProgress(events) => {
             let mut sim = sim.fork();
             events.iter().all(|event| apply(&mut *sim, event).is_some()) && goal.holds(&sim.facts()).unwrap()
         }
         DeadEndVerdict::Unknown => true,
-        DeadEndVerdict::Dead if !is_bounded => always(sim, Freedom::Everything, random, is_open),
+        DeadEndVerdict::DeadEnd if !is_bounded => always(sim, Freedom::Everything, random, is_open),
         DeadEndVerdict::StuckDuringOutage(_) | DeadEndVerdict::UnavailableDuringOutage(_) if !is_bounded => {
             is_blocked(sim, random) && always(sim, Freedom::Requests, random, is_open)
         }

@@ -13,7 +13,7 @@ use synod::storage::journal::Journal;
 use synod::tui::lab::Lab;
 use synod::tui::lab::context::Context;
 use synod::tui::lab::panes::Pane;
-use synod::tui::lab::panes::inspector::{Mark, MessageReport, NodeReport};
+use synod::tui::lab::panes::inspector::{CheckResult, MessageReport, NodeReport};
 use synod::tui::lab::view::screen_reader_lines;
 
 /// Calls `check` at a few moments of random runs. Some runs have a bug from the start, and every bug is also injected
@@ -70,12 +70,12 @@ fn is_granted(step: &Step) -> Option<bool> {
 /// A correct node grants a request exactly if the inspector marks no check as failed.
 fn check_marks(report: &MessageReport, step: &Step, script: &str) {
     let results = report.fields.iter().filter_map(|field| field.comparison.as_ref()?.result.as_ref());
-    let marks: Vec<Mark> = results.map(|(mark, _)| *mark).collect();
+    let marks: Vec<CheckResult> = results.map(|(mark, _)| *mark).collect();
     let Some(is_granted) = is_granted(step) else { return };
 
-    if marks.contains(&Mark::Fails) {
+    if marks.contains(&CheckResult::Fails) {
         assert!(!is_granted, "{:?}\n{script}", report.fields);
-    } else if marks.contains(&Mark::Passes) {
+    } else if marks.contains(&CheckResult::Passes) {
         assert!(is_granted, "{:?}\n{script}", report.fields);
     }
 }
@@ -153,7 +153,7 @@ fn holds(node: &NodeFacts, value: &Datum) -> bool {
 fn check_restart(session: &mut Session, node: NodeId) -> bool {
     let before = NodeReport::of(node, session.cluster());
     let bugs = session.facts().injected_bugs;
-    assert!(before.unsaved.is_empty() || !bugs.is_empty(), "{before:?}\n{}", session.script());
+    assert!(before.not_persisted.is_empty() || !bugs.is_empty(), "{before:?}\n{}", session.script());
 
     if before.is_up {
         run(session, &format!("crash {node}"));
@@ -173,7 +173,7 @@ fn check_restart(session: &mut Session, node: NodeId) -> bool {
         session.apply(&Event::FixBug(bug), &mut |_| {}).unwrap();
     }
     assert_eq!(NodeReport::of(node, session.cluster()).on_disk, before.on_disk, "{}", session.script());
-    !before.unsaved.is_empty()
+    !before.not_persisted.is_empty()
 }
 
 #[test]

@@ -39,7 +39,7 @@ fn violation(claim: &Claim<'_>, key: &str) -> Option<bool> {
             })
         }
         "why.broken-at" => {
-            let Question::Why(Subject::Guarantee(id)) = claim.question else { return None };
+            let Question::Why(Subject::Violation(id)) = claim.question else { return None };
             // A given state may violate a guarantee from the start.
             claim.number("moment") == 0
                 || step().violations.iter().any(|violation| violation.guarantee == *id)
@@ -200,9 +200,9 @@ fn ballots(claim: &Claim<'_>, key: &str) -> Option<bool> {
         "why.chance-adopted" | "why.chance-open" | "why.chance-in-progress" | "why.chance-none" => {
             // `outlook` tries to refute these verdicts.
             let outlook = run.session.exact_outlook().unwrap();
-            let is_possible = outlook.findings.iter().any(|finding| {
+            let is_possible = outlook.verdicts.iter().any(|finding| {
                 let synod::search::exact::ItemVerdict::Value(found) = finding else { return false };
-                Datum::from(found.value.clone().flatten()) == value && finding.has_run()
+                Datum::from(found.value.clone().flatten()) == value && finding.has_witness_run()
             });
             is_possible != (key == "why.chance-none")
         }
@@ -222,8 +222,8 @@ fn entry_chances(claim: &Claim<'_>, key: &str) -> bool {
     let verdict = if key == "why.entry-doomed" { EntryStatus::Doomed } else { EntryStatus::AtRisk };
 
     let outlook = claim.run.session.exact_outlook().unwrap();
-    let has_verdict = outlook.findings.iter().any(|finding| {
-        matches!(finding, ItemVerdict::Entry(entry) if (entry.index, entry.term, entry.verdict) == (index, term, verdict))
+    let has_verdict = outlook.verdicts.iter().any(|finding| {
+        matches!(finding, ItemVerdict::Entry(entry) if (entry.index, entry.term, entry.status) == (index, term, verdict))
     });
     has_verdict
         && match key {

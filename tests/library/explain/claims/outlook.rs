@@ -27,18 +27,18 @@ pub fn check(run: &Run, random: &mut Rng) -> Vec<(String, bool)> {
 fn refutes(finding: &ItemVerdict, outlook: &ExactOutlook, facts: &Facts) -> (&'static str, bool) {
     let has_happened = has_happened(finding, outlook, facts);
     match finding {
-        ItemVerdict::Entry(entry) if entry.verdict == logs::EntryStatus::Safe => {
+        ItemVerdict::Entry(entry) if entry.status == logs::EntryStatus::Safe => {
             ("outlook.safe", has_happened)
         }
-        ItemVerdict::Entry(entry) if entry.verdict == logs::EntryStatus::Doomed => (
+        ItemVerdict::Entry(entry) if entry.status == logs::EntryStatus::Doomed => (
             "outlook.doomed",
             raft_record(&facts.safety).longest_applied.term_at(entry.index) == Some(entry.term),
         ),
         ItemVerdict::Entry(_) => ("outlook.at-risk", false),
-        ItemVerdict::Value(it) if it.verdict == acceptors::ValueStatus::Chosen => {
+        ItemVerdict::Value(it) if it.status == acceptors::ValueStatus::Chosen => {
             ("outlook.chosen", !has_happened)
         }
-        ItemVerdict::Value(it) if it.verdict == acceptors::ValueStatus::Impossible => {
+        ItemVerdict::Value(it) if it.status == acceptors::ValueStatus::Impossible => {
             ("outlook.impossible", has_happened)
         }
         _ => ("outlook.possible", false),
@@ -46,16 +46,17 @@ fn refutes(finding: &ItemVerdict, outlook: &ExactOutlook, facts: &Facts) -> (&'s
 }
 
 fn exact(outlook: &ExactOutlook, random: &mut Rng) -> Vec<(String, bool)> {
-    let now = outlook.from.facts();
-    let stands = |facts: &Facts| outlook.findings.iter().all(|finding| !refutes(finding, outlook, facts).1);
-    let is_unrefuted = outlook.findings.is_empty()
-        || stands(&now) && always(&*outlook.from, Freedom::Everything, random, |facts| Some(stands(facts)));
+    let now = outlook.cluster.facts();
+    let stands = |facts: &Facts| outlook.verdicts.iter().all(|finding| !refutes(finding, outlook, facts).1);
+    let is_unrefuted = outlook.verdicts.is_empty()
+        || stands(&now)
+            && always(&*outlook.cluster, Freedom::Everything, random, |facts| Some(stands(facts)));
     let check = |finding: &ItemVerdict| {
-        let needs_single_entries = matches!(finding, ItemVerdict::Entry(entry) if entry.is_indirect() && now.config.option_number(&BATCH_SIZE) != Some(1));
-        let has_run = !finding.has_run() || replays(finding, outlook) || needs_single_entries;
+        let needs_single_entries = matches!(finding, ItemVerdict::Entry(entry) if entry.needs_log_changes_to_lose() && now.config.option_number(&BATCH_SIZE) != Some(1));
+        let has_run = !finding.has_witness_run() || replays(finding, outlook) || needs_single_entries;
         (refutes(finding, outlook, &now).0.into(), is_unrefuted && has_run)
     };
-    outlook.findings.iter().map(check).collect()
+    outlook.verdicts.iter().map(check).collect()
 }
 
 fn bounded(run: &Run, random: &mut Rng) -> Vec<(String, bool)> {
@@ -65,30 +66,32 @@ fn bounded(run: &Run, random: &mut Rng) -> Vec<(String, bool)> {
     while search.advance(u64::MAX) {}
     let outlook = search.outlook;
     let check = |index: usize| {
-        let outcome = &outlook.prospects[index];
+        let outcome = &outlook.outcomes[index];
         let is_so = |facts: &Facts| (outcome.predicate)(facts);
         let (status, holds) = match outlook.statuses[index] {
-            OutcomeStatus::Reached => ("now", is_so(run.now())),
-            OutcomeStatus::Reachable(_) => {
+            OutcomeStatus::AlreadyTrue => ("now", is_so(run.now())),
+            OutcomeStatus::Reachable { .. } => {
                 let mut sim = sim.fork();
                 (
                     "can",
-                    outlook.runs[index].iter().all(|it| apply(&mut *sim, it).is_some())
+                    outlook.shortest_runs[index].iter().all(|it| apply(&mut *sim, it).is_some())
                         && is_so(&sim.facts()),
                 )
             }
             OutcomeStatus::Unreachable => {
                 ("cannot", always(sim, Freedom::Messages, random, |it| Some(!is_so(it))))
             }
-            OutcomeStatus::Blocked => {
+            OutcomeStatus::BlockedByOutage => {
                 ("blocked", always(sim, Freedom::Requests, random, |it| Some(!is_so(it))))
             }
             // These sentences only report how far the search got.
-            OutcomeStatus::AfterOutage | OutcomeStatus::NotWithinDepth(_) | OutcomeStatus::Undetermined => {
+            OutcomeStatus::ReachableAfterOutage
+            | OutcomeStatus::NotWithin { .. }
+            | OutcomeStatus::Undetermined => {
                 return None;
             }
         };
         Some((format!("outlook.{}-{status}", outcome.name), holds))
     };
-    (0..outlook.prospects.len()).filter_map(check).collect()
+    (0..outlook.outcomes.len()).filter_map(check).collect()
 }

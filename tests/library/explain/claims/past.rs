@@ -411,7 +411,7 @@ fn field(claim: &Claim<'_>, key: &str) -> Option<bool> {
         key[4..].split('-').next()?.into()
     };
     let field = match claim.question {
-        Question::Why(Subject::Part(_, part)) => part.field,
+        Question::Why(Subject::Field(_, part)) => part.field,
         Question::Why(Subject::Node(_)) => profile.fields.iter().find(|field| field.why_name == word)?,
         _ => profile.role_field?,
     };

@@ -5,16 +5,20 @@ use super::past::get;
 use super::runs::Run;
 use super::{Claim, answers};
 use synod::explain::why::CausalHistory;
-use synod::explain::why::question::{self, Focus, Part, Question};
+use synod::explain::why::question::{self, AnswerPart, Question, ScreenContext};
 use synod::i18n::Language;
 use synod::model::{Activity, AnyEnvelope, Datum, Event, NodeFacts, NodeId, NodeSet, RequestStatus, UiText};
 use synod::sim::Step;
 
-fn focus(run: &Run) -> Focus {
+fn focus(run: &Run) -> ScreenContext {
     let facts = run.now();
-    let node = facts.nodes[facts.step as usize % facts.nodes.len()].id;
-    let message = facts.messages.first().map(|in_flight| in_flight.message.id());
-    Focus { first_step: facts.step.saturating_sub(facts.step % 4), node, message }
+    let selected_node = facts.nodes[facts.step as usize % facts.nodes.len()].id;
+    let selected_message = facts.messages.first().map(|in_flight| in_flight.message.id());
+    ScreenContext {
+        first_explained_step: facts.step.saturating_sub(facts.step % 4),
+        selected_node,
+        selected_message,
+    }
 }
 
 /// Every question, after a check that the offered ones are few, distinct and answered.
@@ -49,11 +53,15 @@ pub fn listed(run: &Run) -> Vec<Question> {
 /// The sentences of an answer that no `why` or `why-not` question has.
 pub fn own_sentences(run: &Run, question: &Question) -> Vec<UiText> {
     let mut sentences = Vec::new();
-    for part in question.parts.iter().filter(|part| !matches!(part, Part::Why(_) | Part::WhyNot(_))) {
+    for part in question
+        .answer_parts
+        .iter()
+        .filter(|part| !matches!(part, AnswerPart::Why(_) | AnswerPart::WhyNot(_)))
+    {
         let says =
             part.answer(&mut CausalHistory::new(run.session.history()), &run.session.facts()).sentences;
         // The rest of this answer is that of `why-not win`.
-        let count = if *part == Part::Winners { 1 } else { says.len() };
+        let count = if *part == AnswerPart::ElectableNodes { 1 } else { says.len() };
         sentences.extend(says.into_iter().take(count));
     }
     sentences
@@ -217,8 +225,8 @@ fn rule(claim: &Claim<'_>) -> String {
 fn did_it(claim: &Claim<'_>, question: &Question) -> Option<bool> {
     let mut doers = NodeSet::default();
     // The causes of a timeout belong to the answer, and are no deed.
-    for part in question.parts.iter().filter(|part| !matches!(part, Part::Timeout(_))) {
-        let Part::Action { step, .. } = part else { return Some(false) };
+    for part in question.answer_parts.iter().filter(|part| !matches!(part, AnswerPart::WhyTimeout { .. })) {
+        let AnswerPart::WhyAction { step, .. } = part else { return Some(false) };
         let step = claim.run.step(*step)?;
         doers.insert(step.node?);
         if !has_effect(&rule(claim), step)? {

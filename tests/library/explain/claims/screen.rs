@@ -202,12 +202,12 @@ impl Audit<'_> {
 
     fn check_clients(&mut self, raw: &Raw) {
         for node in raw.now.config.node_ids() {
-            let shown = lab(&self.app).client_at(node, Language::En.catalog());
+            let shown = lab(&self.app).client_status_at(node, Language::En.catalog());
             if let Some(required) = clients::required(node, raw) {
                 let is_shown = shown.as_ref().is_some_and(|(number, _)| {
                     *number == required
                         || clients::is_ahead_in_queue(*number, required, raw)
-                        || clients::is_tracked(*number, lab(&self.app).tracker().round(), raw)
+                        || clients::is_tracked(*number, lab(&self.app).tracker().most_relevant_round(), raw)
                 });
                 self.record(
                     "client shown",

@@ -58,9 +58,9 @@ pub fn holds(claim: &Claim<'_>) -> Option<bool> {
         "why-not.voter-elsewhere" => each(&|other| lists(other, "members")),
         "why.still-possible" => claim.value("values").items()?.iter().all(|value| {
             // `outlook` tries to refute these verdicts.
-            run.session.exact_outlook().unwrap().findings.iter().any(|finding| {
+            run.session.exact_outlook().unwrap().verdicts.iter().any(|finding| {
                 let ItemVerdict::Value(found) = finding else { return false };
-                Datum::from(found.value.clone().flatten()) == *value && finding.has_run()
+                Datum::from(found.value.clone().flatten()) == *value && finding.has_witness_run()
             })
         }),
         _ => return None,

@@ -135,7 +135,7 @@ fn leader_holds(claim: &Claim<'_>, cause: &str, started: usize, fired: usize) ->
 #[track_caller]
 pub fn checked_causes(run: &Run, step: u64) -> Vec<String> {
     let mut past = CausalHistory::new(run.session.history());
-    let subject = Subject::Moment(past.id(step));
+    let subject = Subject::Moment(past.moment_of_step(step));
     let sentences = subject.answer(&mut past, &run.session.facts()).unwrap().sentences;
 
     for text in &sentences {

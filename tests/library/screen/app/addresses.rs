@@ -13,13 +13,13 @@ const HOMEWORK: &str = include_str!("../../../fixtures/homework.toml");
 
 fn reload(state: &State, folder: &TempDir) -> State {
     let mut reloaded = home(folder);
-    address::open(&mut reloaded, &address::of(state));
-    assert_eq!(address::of(&reloaded), address::of(state));
+    address::open(&mut reloaded, &address::current_address(state));
+    assert_eq!(address::current_address(&reloaded), address::current_address(state));
     reloaded
 }
 
 fn progress(state: &State) -> &Progress {
-    state.store.as_ref().unwrap().progress()
+    state.progress_store.as_ref().unwrap().progress()
 }
 
 #[test]
@@ -44,14 +44,14 @@ fn a_reload_stays_in_a_mission_and_keeps_the_place_in_the_course() {
 fn a_mission_that_was_reached_in_its_lesson_stays_a_part_of_it() {
     let folder = tempdir().unwrap();
     let mut state = home(&folder);
-    address::open_link(&mut state, HOMEWORK.as_bytes(), "").unwrap();
+    address::open_lesson_link(&mut state, HOMEWORK.as_bytes(), "").unwrap();
     while !state.screens.lesson().unwrap().awaits_mission() {
         press(&mut state, "pgdn");
     }
 
     let state = reload(&state, &folder);
-    assert_eq!(address::of(&state), "file/vanish");
-    assert_eq!(state.screens.lesson().unwrap().lone_task, None);
+    assert_eq!(address::current_address(&state), "file/vanish");
+    assert_eq!(state.screens.lesson().unwrap().standalone_task, None);
     assert_eq!(address::to_share(&state).unwrap(), "file");
 }
 
@@ -59,7 +59,7 @@ fn a_mission_that_was_reached_in_its_lesson_stays_a_part_of_it() {
 fn a_question_that_is_asked_again_stays_alone() {
     let folder = tempdir().unwrap();
     let mut state = home(&folder);
-    address::open_link(&mut state, HOMEWORK.as_bytes(), "commit/alone").unwrap();
+    address::open_lesson_link(&mut state, HOMEWORK.as_bytes(), "commit/alone").unwrap();
     let state = reload(&state, &folder);
     assert!(state.screens.lesson().unwrap().is_question());
     assert_eq!(progress(&state).latest, None);
@@ -69,10 +69,10 @@ fn a_question_that_is_asked_again_stays_alone() {
 fn the_home_screen_offers_the_last_valid_lesson() {
     let folder = tempdir().unwrap();
     let mut state = home(&folder);
-    address::open_link(&mut state, HOMEWORK.as_bytes(), "").unwrap();
+    address::open_lesson_link(&mut state, HOMEWORK.as_bytes(), "").unwrap();
     let too_large = format!("{HOMEWORK}{}", "\n".repeat(1 << 20));
     for invalid in [&HOMEWORK[..200], &too_large, &HOMEWORK.replace("nodes = 5", "nodes = 200")] {
-        assert!(address::open_link(&mut state, invalid.as_bytes(), "").is_err());
+        assert!(address::open_lesson_link(&mut state, invalid.as_bytes(), "").is_err());
     }
 
     let mut state = home(&folder);
@@ -88,9 +88,9 @@ fn a_lesson_with_a_built_in_id_opens_as_a_file_but_has_no_link() {
     let before = progress(&state).clone();
 
     let namesake = HOMEWORK.replace("lost-write", "quorum");
-    let error = address::open_link(&mut state, namesake.as_bytes(), "").unwrap_err();
+    let error = address::open_lesson_link(&mut state, namesake.as_bytes(), "").unwrap_err();
     assert!(state.catalog().format(&error.message).contains("already has the ID quorum"));
-    assert_eq!(progress(&state).text(), before.text());
+    assert_eq!(progress(&state).to_toml(), before.to_toml());
 
     let file = folder.path().join("namesake.toml");
     std::fs::write(&file, namesake).unwrap();
@@ -107,12 +107,12 @@ fn a_lesson_with_a_built_in_id_opens_as_a_file_but_has_no_link() {
 fn a_chapter_or_the_course_opens_at_its_first_unfinished_lesson() {
     let folder = tempdir().unwrap();
     let (mut store, _) = Progress::open(Some(folder.path()));
-    store.change("one-server", |record| record.finished = true);
+    store.update_lesson("one-server", |record| record.finished = true);
 
     let mut state = home(&folder);
     for (group, lesson) in [("agree", "one-decides"), ("raft", "raft-election"), ("course", "one-decides")] {
         address::open(&mut state, group);
-        assert_eq!(address::of(&state), lesson);
+        assert_eq!(address::current_address(&state), lesson);
     }
 }
 
@@ -129,7 +129,7 @@ fn a_link_to_a_mission_that_does_not_exist_says_so() {
             is_wrong,
             "{link}"
         );
-        assert_eq!(address::of(&state), "raft-commit");
+        assert_eq!(address::current_address(&state), "raft-commit");
     }
 }
 
@@ -148,8 +148,11 @@ fn a_full_stop_after_a_link_is_ignored_unless_it_belongs_to_the_run() {
     let run = "lab=cluster raft nodes=3\nfire n1 election";
     for link in ["quorum", "raft-commit/both-sides", "wait-or-not", "find", run, &shared] {
         for full_stop in [".", "。"] {
-            assert_eq!(address::of(&opened(&format!("{link}{full_stop}"))), address::of(&opened(link)));
+            assert_eq!(
+                address::current_address(&opened(&format!("{link}{full_stop}"))),
+                address::current_address(&opened(link))
+            );
         }
     }
-    assert!(address::of(&opened(&format!("{request}."))).ends_with("A."));
+    assert!(address::current_address(&opened(&format!("{request}."))).ends_with("A."));
 }

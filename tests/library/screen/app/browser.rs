@@ -39,9 +39,9 @@ fn every_screen_has_an_address_and_the_empty_one_leads_home() {
     let run = "lab=cluster raft nodes=3 seed=1 format=5\nfire n1 election";
     for address in ["raft-figure-8", run, "practice=paxos", "find", "article", "claims", "revise"] {
         address::open(&mut state, address);
-        assert_eq!(address::of(&state), address);
+        assert_eq!(address::current_address(&state), address);
         address::open(&mut state, "");
-        assert_eq!(address::of(&state), "");
+        assert_eq!(address::current_address(&state), "");
         assert!(state.is_home());
     }
     address::open(&mut state, "no-such-lesson");
@@ -72,7 +72,7 @@ fn imported_progress_counts_and_undoes_nothing() {
     let mut state = home(&here);
     address::open(&mut state, "one-server");
     files::open(&mut state, &[file]);
-    let lessons = &state.store.as_ref().unwrap().progress().lessons;
+    let lessons = &state.progress_store.as_ref().unwrap().progress().lessons;
     assert!(lessons.contains_key("quorum") && lessons.contains_key("one-server"), "{lessons:?}");
     assert!(state.is_home());
 }
@@ -85,12 +85,12 @@ fn a_click_on_a_row_of_the_help_does_what_it_says() {
     update::perform(&mut state, UiCommand::Help);
     let mut buffer = Buffer::empty(Rect::new(0, 0, 80, 24));
     view::render(&mut state, &mut buffer);
-    let row = state.hit_map.regions.iter().find(|(_, meaning)| *meaning == Some(UiCommand::Close));
+    let row = state.hit_map.click_regions.iter().find(|(_, meaning)| *meaning == Some(UiCommand::Close));
     let (area, _) = row.expect("the help has a row for the way home");
     let kind = MouseEventKind::Down(MouseButton::Left);
     let click = MouseEvent { kind, column: area.column, row: area.row, modifiers: KeyModifiers::NONE };
     update::mouse(&mut state, click);
-    assert!(state.is_home() && state.screens.help().is_none());
+    assert!(state.is_home() && state.screens.help_page().is_none());
 }
 
 #[test]
@@ -98,7 +98,7 @@ fn the_language_and_the_level_of_detail_are_restored() {
     let folder = tempfile::tempdir().unwrap();
     let mut state = home(&folder);
     update::perform(&mut state, UiCommand::ToggleDetail);
-    update::perform(&mut state, UiCommand::Language);
+    update::perform(&mut state, UiCommand::NextLanguage);
     let restored = State::restored(Settings::read(Some(folder.path().into())), ThemeName::Dark, Language::En);
     assert_eq!(restored.language, Language::Zh.with_detail(true));
 }
@@ -113,8 +113,8 @@ fn a_description_on_the_home_screen_never_ends_mid_sentence() {
         state.home.selected = selected;
         let mut buffer = Buffer::empty(Rect::new(0, 0, size.0, size.1));
         view::render(&mut state, &mut buffer);
-        let is_item = |command: &Option<UiCommand>| matches!(command, Some(UiCommand::Choose(_)));
-        let (last, _) = state.hit_map.regions.iter().rfind(|(_, command)| is_item(command)).unwrap();
+        let is_item = |command: &Option<UiCommand>| matches!(command, Some(UiCommand::OpenIndex(_)));
+        let (last, _) = state.hit_map.click_regions.iter().rfind(|(_, command)| is_item(command)).unwrap();
         let below = &rows(&buffer)[usize::from(last.row) + 1..usize::from(size.1) - 1];
         let shown = below.iter().flat_map(|row| row.split_whitespace()).collect::<Vec<_>>().join(" ");
         assert!(shown.is_empty() || shown.ends_with(['.', '?']), "{size:?}: {shown}");
@@ -171,7 +171,7 @@ fn exports_are_merged_together_and_a_bad_one_says_what_is_wrong() {
     let export = |lesson: &str| {
         let mut progress = Progress::default();
         progress.lessons.entry(lesson.into()).or_default().finished = true;
-        progress.text()
+        progress.to_toml()
     };
     let damaged = export("one-server").replace("true", "tr");
     let newer = export("one-server").replace("schema = 1", "schema = 2");
@@ -197,7 +197,7 @@ fn exports_are_merged_together_and_a_bad_one_says_what_is_wrong() {
 
         files::open(&mut state, &names);
         assert!(heard(&state).contains(message), "{}", heard(&state));
-        assert_eq!(state.store.as_ref().unwrap().progress().lessons.len(), lessons);
+        assert_eq!(state.progress_store.as_ref().unwrap().progress().lessons.len(), lessons);
     }
 }
 
@@ -205,9 +205,9 @@ fn exports_are_merged_together_and_a_bad_one_says_what_is_wrong() {
 fn a_run_that_was_only_watched_stays_so_at_its_address_but_not_in_a_link() {
     let folder = tempfile::tempdir().unwrap();
     let mut state = home(&folder);
-    lab_host::open_to_break_a_rule(&mut state, "raft");
+    lab_host::open_with_bug_menu(&mut state, "raft");
     press(&mut state, "g g");
-    let (watched, shared) = (address::of(&state), address::to_share(&state).unwrap());
+    let (watched, shared) = (address::current_address(&state), address::to_share(&state).unwrap());
 
     for (address, keys, is_resumed) in
         [(&watched, "← space g", false), (&watched, "2 k", true), (&shared, "", true)]
@@ -260,7 +260,7 @@ fn a_dropped_script_closes_the_open_screen() {
         let mut state = home(&folder);
         address::open(&mut state, place);
         drop_file(&mut state, &folder, "run.synod", "cluster raft nodes=3\ntimeout n1\n");
-        assert!(address::of(&state).starts_with("lab=cluster raft nodes=3"), "{place}");
+        assert!(address::current_address(&state).starts_with("lab=cluster raft nodes=3"), "{place}");
         press(&mut state, "→ esc");
         assert!(state.screens.lesson().is_none());
     }
@@ -279,7 +279,7 @@ fn the_last_task_finishes_a_lesson_and_the_last_page_offers_the_export() {
         if state.screens.lesson().unwrap().runner.position().page == Page::End {
             break;
         }
-        let records = state.store.as_ref().unwrap().progress().lessons.values();
+        let records = state.progress_store.as_ref().unwrap().progress().lessons.values();
         finished_pages += records.filter(|record| record.finished).count();
         update::perform(&mut state, UiCommand::SkipPage);
     }
@@ -301,7 +301,7 @@ fn solving_the_last_exercise_finishes_a_lesson_before_its_conclusion() {
                   aim.en = ['n1 is down.']\nbeat = [{ do = ['crash n1'], say.en = 'Like this.' }]\nso.en = 'Done.'";
     drop_file(&mut state, &folder, "mine.toml", lesson);
     let is_finished = |state: &State| {
-        state.store.as_ref().unwrap().progress().lessons.values().any(|record| record.finished)
+        state.progress_store.as_ref().unwrap().progress().lessons.values().any(|record| record.finished)
     };
     assert!(!is_finished(&state));
 

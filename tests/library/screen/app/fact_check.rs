@@ -17,7 +17,7 @@ const MAX_PHASES: usize = 20;
 pub fn judge_all(state: &mut State) {
     address::open(state, "article");
     (0..CLAIMS).for_each(|_| press(state, "1 enter ↓ enter"));
-    assert_eq!(address::of(state), "claims");
+    assert_eq!(address::current_address(state), "claims");
 }
 
 fn letters(text: &str) -> String {
@@ -38,7 +38,7 @@ fn a_verdict_shows_only_after_the_answer() {
     for language in [Language::En, Language::Zh] {
         let mut app = App(open("article", language));
         for _ in 0..CLAIMS {
-            let fact = shown_claim(&mut app).fact(language);
+            let fact = shown_claim(&mut app).correct_fact(language);
             press(&mut app, "3");
             assert!(!shows(&mut app, fact));
             press(&mut app, "enter");
@@ -99,7 +99,7 @@ fn each_run_shows_all_its_captions_and_returns_to_its_claim() {
             assert_eq!(history.cursor(), history.len(), "{file:?}");
             press(&mut app, "esc enter");
         }
-        assert_eq!(address::of(&app), "claims");
+        assert_eq!(address::current_address(&app), "claims");
         assert!(app.previous_lab.is_none());
     }
 }
@@ -107,7 +107,7 @@ fn each_run_shows_all_its_captions_and_returns_to_its_claim() {
 #[test]
 fn the_whole_list_keeps_back_the_verdicts_that_are_yet_to_be_judged() {
     let mut app = App(open("claims", Language::En));
-    let fact = statements()[1].fact(Language::En);
+    let fact = statements()[1].correct_fact(Language::En);
     press(&mut app, "↓");
     assert_shows(&mut app, "§1 Background");
     assert!(shows(&mut app, "? A design cannot maximize") && !shows(&mut app, fact));
@@ -123,7 +123,7 @@ fn the_score_outlasts_a_visit_to_a_lesson() {
     let mut app = App(open("", Language::En));
     judge_all(&mut app);
     press(&mut app, "esc ↓ enter");
-    assert_eq!(address::of(&app), "broken-first-come");
+    assert_eq!(address::current_address(&app), "broken-first-come");
     press(&mut app, "esc");
     assert_shows(&mut app, "You judged 3 of 10 claims correctly.");
 }
@@ -141,7 +141,7 @@ fn it_is_played_by_mouse_and_by_touch() {
     tap(&mut app, &["leave"]);
     assert_shows(&mut app, "You said “partly correct”, but the claim is correct.");
     tap(&mut app, &["item-1", "claims-3"]);
-    assert_eq!(address::of(&app), "claims");
+    assert_eq!(address::current_address(&app), "claims");
 }
 
 #[test]

@@ -8,7 +8,7 @@ use synod::teaching::lesson::library::library;
 use synod::tui::app::State;
 use synod::tui::app::screen_reader::screen_reader_lines;
 use synod::tui::home::update::stop_animation;
-use synod::tui::home::{ARTICLE, HomeItem, MORE, REVIEW, SHORT};
+use synod::tui::home::{EXAM_TRACK_SECTION, FACT_CHECK_PAGE, HomeItem, MODEL_ANSWERS_SECTION, MORE_SECTION};
 
 const SMALL: (u16, u16) = (80, 24);
 
@@ -58,7 +58,7 @@ fn the_paxos_and_raft_labs_open_with_one_enter_from_a_first_start() {
             let opener = state.home.selected;
             press(&mut state, "esc");
             assert!(state.screens.lab().is_none());
-            assert_eq!((state.home.open, state.home.selected), (None, opener));
+            assert_eq!((state.home.open_section_name, state.home.selected), (None, opener));
         }
     }
 }
@@ -88,15 +88,15 @@ fn assert_titles_are_whole(state: &mut State) -> usize {
     let mut checked = items.len();
     for (index, item) in items.into_iter().enumerate() {
         state.home.selected = index;
-        let title = screen_reader_lines(state).remove(usize::from(state.home.open.is_some()));
+        let title = screen_reader_lines(state).remove(usize::from(state.home.open_section_name.is_some()));
         for size in [SMALL, NORMAL] {
             let seen = screen(state, size).join("\n");
             assert!(seen.contains(&title), "{title}\n{seen}");
         }
 
         // The tutorial's claims and the review are pages of text.
-        let is_list = matches!(item, HomeItem::Section(name) if ![ARTICLE, REVIEW].contains(&name));
-        if is_list || matches!(item, HomeItem::Rules(_)) {
+        let is_list = matches!(item, HomeItem::Section(name) if ![FACT_CHECK_PAGE, MODEL_ANSWERS_SECTION].contains(&name));
+        if is_list || matches!(item, HomeItem::PracticeRulesOf(_)) {
             press(state, "enter");
             checked += assert_titles_are_whole(state);
             press(state, "esc");
@@ -113,9 +113,9 @@ fn no_title_is_cut_off() {
         assert!(assert_titles_are_whole(&mut home(language)) > library().len());
 
         let mut state = home(language);
-        state.home.statuses[0] = synod::teaching::progress::status::LessonStatus::Begun;
+        state.home.lesson_statuses[0] = synod::teaching::progress::status::LessonStatus::Begun;
         for card in library() {
-            state.home.next = Some((card, 0, 0));
+            state.home.next_lesson_and_task = Some((card, 0, 0));
             let seen = screen(&mut state, SMALL).join("\n");
             assert!(seen.contains(card.title(language)), "{seen}");
         }
@@ -128,18 +128,18 @@ fn a_lesson_returns_to_the_list_that_it_was_opened_from() {
     let mut state = State { reduced_motion: true, ..home(Language::En) };
     open(&mut state, &["more", "short", "lesson"]);
     press(&mut state, "esc");
-    assert!(state.is_home() && state.home.open == Some(SHORT));
+    assert!(state.is_home() && state.home.open_section_name == Some(EXAM_TRACK_SECTION));
 
-    open(&mut state, &[REVIEW]);
-    for section in [Some(SHORT), Some(MORE), None] {
+    open(&mut state, &[MODEL_ANSWERS_SECTION]);
+    for section in [Some(EXAM_TRACK_SECTION), Some(MORE_SECTION), None] {
         press(&mut state, "esc");
-        assert_eq!(state.home.open, section);
+        assert_eq!(state.home.open_section_name, section);
     }
 }
 
 #[test]
 fn the_paging_keys_move_the_selection() {
-    for path in [&[][..], &["more", "incidents"], &["more", ARTICLE, "claims"]] {
+    for path in [&[][..], &["more", "incidents"], &["more", FACT_CHECK_PAGE, "claims"]] {
         let mut state = home(Language::En);
         open(&mut state, path);
         let last = kinds(&state).len() - 1;

@@ -108,7 +108,7 @@ fn renamed(text: &str, from: char, to: char, added: u8) -> String {
 
 /// A lab with the trace of [`RUN`], after these keys.
 fn open_trace(folder: &Path, letter: char, language: Language, keys: &str) -> App {
-    catalog::set_trace_loader(verdict::read);
+    catalog::set_trace_loader(verdict::read_single_run);
     let run = session_from_script(RUN);
     let file = folder.join("run.jsonl");
     std::fs::write(&file, renamed(&trace(run.history(), run.history().cursor()), 'n', letter, 1)).unwrap();
@@ -235,7 +235,7 @@ fn a_menu_is_searched_by_the_names_that_it_shows() {
 /// Earlier releases saved such runs.
 #[test]
 fn without_the_option_members_a_list_of_own_names_is_a_write() {
-    catalog::set_trace_loader(verdict::read);
+    catalog::set_trace_loader(verdict::read_single_run);
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("run.jsonl");
     let run = session_from_script("cluster raft nodes=3\nfire n1 election\nsettle");

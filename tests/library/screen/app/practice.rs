@@ -8,7 +8,9 @@ use crate::screen::harness::assert_text_snapshot;
 use std::collections::BTreeSet;
 use std::time::Duration;
 use synod::i18n::Language;
-use synod::teaching::practice::{CASES, Consequence, MasteryByRule, Round, all_rules, rule};
+use synod::teaching::practice::{
+    Consequence, MasteryByRule, QUESTIONS_PER_ROUND, Round, all_rules, one_node_rule,
+};
 use synod::tui::app::{State, update};
 use synod::tui::practice::{self, Phase, Practice};
 
@@ -45,13 +47,16 @@ fn read_and_continue(state: &mut State) {
 
 /// Gives a right or a wrong answer, and waits for its consequences.
 fn answer(state: &mut State, right: bool) {
-    let (truth, count) = (practice(state).case().correct_index(), practice(state).case().answers().count());
+    let (truth, count) = (
+        practice(state).current_question().correct_index(),
+        practice(state).current_question().answers().count(),
+    );
     let place = if right { truth } else { (truth + 1) % count };
     press(state, &(place + 1).to_string());
     while matches!(practice(state).phase, Phase::FindingConsequence(_)) {
         update::tick(state, Duration::ZERO);
     }
-    if matches!(&practice(state).phase, Phase::Harmless(after) if after.elsewhere.is_some()) {
+    if matches!(&practice(state).phase, Phase::HarmlessMistake(after) if after.in_other_case.is_some()) {
         assert!(
             !screen(state, (80, 24)).join("\n").contains("Here is another case."),
             "its own case comes first"
@@ -82,7 +87,8 @@ fn heavy_no_case_of_any_protocol_shows_the_key_of_a_sentence() {
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_rule_is_mastered_only_after_all_of_its_traps() {
-    let mut round = Round::about(1, vec![rule("commit").unwrap()], &MasteryByRule::default(), 0).unwrap();
+    let mut round =
+        Round::for_rules(1, vec![one_node_rule("commit").unwrap()], &MasteryByRule::default(), 0).unwrap();
     while !round.mastery().is_mastered("commit") {
         assert!(round.asked().len() < 20, "{:?}", round.mastery());
         round.advance().unwrap();
@@ -110,11 +116,12 @@ fn a_case_matches_its_snapshots() {
 #[test]
 fn the_harm_of_a_wrong_answer_matches_its_snapshots() {
     let mut state = State { reduced_motion: true, ..home(Language::En) };
-    practice::update::open(&mut state, vec![rule("up-to-date").unwrap()], false);
+    practice::update::open(&mut state, vec![one_node_rule("up-to-date").unwrap()], false);
     wait(&mut state);
     // Granting a vote that must be denied is the mistake that does harm.
     loop {
-        let is_trap = ["longer-log", "shorter-log"].contains(&practice(&state).case().trap());
+        let is_trap =
+            ["longer-log", "shorter-log"].contains(&practice(&state).current_question().trap_name());
         answer(&mut state, !is_trap);
         if practice(&state).mistake().is_some() {
             break;
@@ -135,7 +142,7 @@ fn a_round_ends_with_the_mastered_rules() {
         next(&mut state);
         count += 1;
     }
-    assert_eq!(count, CASES);
+    assert_eq!(count, QUESTIONS_PER_ROUND);
     let seen = screen(&mut state, (80, 24)).join("\n");
     assert!(seen.contains(&format!("You answered {} of {count} correctly.", count - 1)), "{seen}");
     press(&mut state, "esc");
@@ -150,8 +157,8 @@ fn heavy_the_saboteur_finds_one_harmful_answer_in_each_case() {
     practice::update::open_sabotage(&mut state);
     for number in 0..5 {
         wait(&mut state);
-        let case = practice(&state).case().case().unwrap().clone();
-        let harms = |place: &usize| matches!(case.answer(*place), Consequence::Harm(_));
+        let case = practice(&state).current_question().case().unwrap().clone();
+        let harms = |place: &usize| matches!(case.consequence_of_answer(*place), Consequence::Harm(_));
         let harmful: Vec<usize> = (0..case.answers().count()).filter(harms).collect();
         assert_eq!(harmful.len(), 1);
         let (place, expected_text) = match number {
@@ -161,7 +168,7 @@ fn heavy_the_saboteur_finds_one_harmful_answer_in_each_case() {
         press(&mut state, &(place + 1).to_string());
         let seen = screen(&mut state, (80, 24)).join("\n");
         assert!(seen.contains(expected_text) && practice(&state).mistake().unwrap().is_harmful(), "{seen}");
-        assert_eq!(state.hit_map.text_rows.1, 0, "more than fits\n{seen}");
+        assert_eq!(state.hit_map.text_rows_shown_and_below.1, 0, "more than fits\n{seen}");
         next(&mut state);
     }
     let seen = screen(&mut state, (80, 24)).join("\n");
@@ -173,10 +180,10 @@ fn heavy_the_saboteur_finds_one_harmful_answer_in_each_case() {
 fn heavy_every_case_fits_the_smallest_supported_screen() {
     for language in Language::all() {
         let mut state = begin(language);
-        for place in 0..CASES {
+        for place in 0..QUESTIONS_PER_ROUND {
             for right in [true, false] {
                 let seen = screen(&mut state, (80, 24)).join("\n");
-                assert_eq!(state.hit_map.text_rows.1, 0, "more than fits\n{seen}");
+                assert_eq!(state.hit_map.text_rows_shown_and_below.1, 0, "more than fits\n{seen}");
                 if right {
                     answer(&mut state, place % 2 == 0);
                 }
@@ -197,7 +204,7 @@ fn play_round(topic: &str, today: u64, right: bool) -> Vec<(&'static str, Vec<St
     while !practice(&state).is_over() {
         let lines = screen(&mut state, (120, 36)).into_iter().skip(1);
         let question = lines.take_while(|line| !line.trim_start().starts_with("1  ")).collect();
-        let case = practice(&state).case();
+        let case = practice(&state).current_question();
         asked.push((case.rule().name, question));
         // Going on at once skips the search for consequences.
         press(
@@ -220,7 +227,7 @@ fn heavy_a_round_has_ten_different_questions_about_at_least_four_rules() {
             assert!(rules.len() >= 4, "{topic}: {rules:?}");
             assert_eq!(
                 (questions.len(), BTreeSet::from_iter(&questions).len()),
-                (CASES, CASES),
+                (QUESTIONS_PER_ROUND, QUESTIONS_PER_ROUND),
                 "{questions:#?}"
             );
         }
@@ -232,26 +239,26 @@ fn heavy_a_round_has_ten_different_questions_about_at_least_four_rules() {
 fn heavy_a_round_about_one_rule_repeats_no_question() {
     for rule in all_rules("") {
         let questions: BTreeSet<_> = play_round(rule.name, 0, true).into_iter().collect();
-        assert_eq!(questions.len(), CASES, "{}", rule.name);
+        assert_eq!(questions.len(), QUESTIONS_PER_ROUND, "{}", rule.name);
     }
 }
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_table_has_rows_only_for_the_learner_and_the_sender() {
-    for rule in sample(synod::teaching::practice::rules(""), 7) {
+    for rule in sample(synod::teaching::practice::one_node_rules(""), 7) {
         let mut state = State { reduced_motion: true, ..home(Language::En) };
         practice::update::open(&mut state, vec![rule], false);
         wait(&mut state);
-        let case = practice(&state).case().case().unwrap().clone();
-        let known =
-            [Some(case.me()), case.message().map(|letter| letter.from())].map(|it| it.map(|it| it.name()));
+        let case = practice(&state).current_question().case().unwrap().clone();
+        let known = [Some(case.learner_node()), case.message().map(|letter| letter.from())]
+            .map(|it| it.map(|it| it.name()));
         let seen = screen(&mut state, (120, 36));
         let names = seen.iter().map(|line| line.trim_start_matches(|ch: char| !ch.is_alphanumeric()));
         let rows: Vec<&str> = names.filter_map(|line| line.split_once("  ")).map(|(name, _)| name).collect();
         let rows: Vec<&str> =
             rows.into_iter().filter(|name| name.len() == 2 && name.starts_with('n')).collect();
-        assert!(rows.contains(&case.me().name()), "{}", seen.join("\n"));
+        assert!(rows.contains(&case.learner_node().name()), "{}", seen.join("\n"));
         assert!(rows.iter().all(|name| known.contains(&Some(name))), "{}", seen.join("\n"));
         assert!(!seen.join("\n").contains("needed"), "a count could reveal the answer");
     }
@@ -266,10 +273,10 @@ fn heavy_every_rule_fits_80_by_24_with_its_explanation() {
         wait(&mut state);
         for _ in 0..by_tier(2, 4) {
             // Wrong answers about one node lead to an animation, which has another layout.
-            let right = practice(&state).case().case().is_some();
+            let right = practice(&state).current_question().case().is_some();
             answer(&mut state, right);
             let seen = screen(&mut state, (80, 24)).join("\n");
-            assert_eq!(state.hit_map.text_rows.1, 0, "more than fits\n{seen}");
+            assert_eq!(state.hit_map.text_rows_shown_and_below.1, 0, "more than fits\n{seen}");
             next(&mut state);
         }
     }
@@ -279,8 +286,9 @@ fn heavy_every_rule_fits_80_by_24_with_its_explanation() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn heavy_a_wrong_answer_is_marked_in_words_and_replayed_only_if_it_does_harm() {
     let (mut state, mut replays) = (begin(Language::En), 0);
-    for _ in 0..CASES {
-        let wrong = (practice(&state).case().correct_index() + 1) % practice(&state).case().answers().count();
+    for _ in 0..QUESTIONS_PER_ROUND {
+        let wrong = (practice(&state).current_question().correct_index() + 1)
+            % practice(&state).current_question().answers().count();
         press(&mut state, &(wrong + 1).to_string());
         let seen = screen(&mut state, (80, 24)).join("\n");
         assert!(seen.contains("Wrong. "), "{seen}");
@@ -295,7 +303,7 @@ fn heavy_a_wrong_answer_is_marked_in_words_and_replayed_only_if_it_does_harm() {
         replays += usize::from(practice(&state).mistake().is_some());
         next(&mut state);
     }
-    assert!((1..CASES).contains(&replays), "{replays}");
+    assert!((1..QUESTIONS_PER_ROUND).contains(&replays), "{replays}");
 }
 
 #[test]
@@ -310,13 +318,17 @@ fn a_first_round_of_raft_reaches_commits_and_sets_no_trap_twice() {
         }
         let traps: BTreeSet<_> = round.asked().iter().map(|asked| asked.trap).collect();
         let count = |rule: &str| round.asked().iter().filter(|asked| asked.rule == rule).count();
-        assert!(traps.len() == CASES && count("commit") > 0 && count("terms") <= 3, "{:?}", round.asked());
+        assert!(
+            traps.len() == QUESTIONS_PER_ROUND && count("commit") > 0 && count("terms") <= 3,
+            "{:?}",
+            round.asked()
+        );
     }
 }
 
 /// Checks that the screen says what the question's rule protects, and names a lesson.
 fn assert_explains_rule(state: &mut State) {
-    let key = format!("practice.purpose.{}", practice(state).case().rule().name);
+    let key = format!("practice.purpose.{}", practice(state).current_question().rule().name);
     for language in Language::all() {
         state.language = language;
         let seen = screen(state, (80, 24)).join("\n");
@@ -324,7 +336,7 @@ fn assert_explains_rule(state: &mut State) {
         let catalog = language.catalog();
         assert!(catalog.has(&key) && letters(&seen).contains(&letters(catalog.get(&key))), "{seen}");
         assert!(seen.contains(catalog.get("keys.lesson")), "{seen}");
-        assert_eq!(state.hit_map.text_rows.1, 0, "more than fits\n{seen}");
+        assert_eq!(state.hit_map.text_rows_shown_and_below.1, 0, "more than fits\n{seen}");
     }
 }
 
@@ -338,7 +350,7 @@ fn a_wrong_answer_says_what_its_rule_protects_and_leads_to_its_lesson_and_back()
         press(&mut state, "l");
         assert!(practice(&state).is_asking(), "the lesson would give the answer away");
 
-        let case = practice(&state).case();
+        let case = practice(&state).current_question();
         press(&mut state, &(1 + (case.correct_index() + 1) % case.answers().count()).to_string());
         while matches!(practice(&state).phase, Phase::FindingConsequence(_)) {
             update::tick(&mut state, Duration::ZERO);
@@ -357,20 +369,23 @@ fn a_wrong_answer_says_what_its_rule_protects_and_leads_to_its_lesson_and_back()
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn proposing_the_other_reported_value_is_not_said_to_change_nothing() {
-    let mut pool =
-        synod::teaching::practice::Pool::new(1, vec![synod::teaching::practice::rule("adopts").unwrap()]);
+    let mut pool = synod::teaching::practice::CasePool::new(
+        1,
+        vec![synod::teaching::practice::one_node_rule("adopts").unwrap()],
+    );
     let (case, own_value) = (0..200)
         .find_map(|_| {
-            let case = pool.draw().unwrap();
+            let case = pool.next_case().unwrap();
             let own_value = case.answers().position(|answer| answer.key.ends_with("-mine"))?;
-            (case.trap() == "two-values" && own_value != case.correct_index()).then_some((case, own_value))
+            (case.trap_name() == "two-values" && own_value != case.correct_index())
+                .then_some((case, own_value))
         })
         .unwrap();
 
-    if let Consequence::Harmless(example) = case.answer(own_value) {
+    if let Consequence::Harmless(example) = case.consequence_of_answer(own_value) {
         assert_ne!(example.sentences[0].key, "practice.lucky.same");
     }
-    assert!(!case.why(Language::Zh.catalog()).contains("phase"));
+    assert!(!case.explanation(Language::Zh.catalog()).contains("phase"));
 }
 
 #[test]

@@ -10,11 +10,11 @@ use ratatui::style::{Color, Style};
 use std::collections::BTreeSet;
 use std::path::Path;
 use synod::i18n::Language;
-use synod::tui::theme::{Depth, Theme, ThemeName};
+use synod::tui::theme::{ColorDepth, Theme, ThemeName};
 use unicode_width::UnicodeWidthChar;
 
 /// Depths at which colours are known.
-const KNOWN: [Depth; 2] = [Depth::True, Depth::Indexed];
+const KNOWN: [ColorDepth; 2] = [ColorDepth::True, ColorDepth::Indexed];
 /// Minimum contrast of text: WCAG 2.2, success criterion 1.4.3; for high contrast 1.4.6.
 const TEXT: f64 = 4.5;
 const HIGH: f64 = 7.0;
@@ -125,7 +125,7 @@ fn ink(style: Style) -> Color {
 }
 
 fn grounds(theme: Theme) -> [(&'static str, Color); 3] {
-    [("ground", theme.background), ("raised", theme.raised), ("selected", theme.selected)]
+    [("ground", theme.background), ("raised", theme.window_background), ("selected", theme.selected)]
         .map(|(name, style)| (name, style.bg.unwrap()))
 }
 
@@ -144,7 +144,7 @@ fn all_text_is_readable_on_every_background() {
             ("bad", theme.bad),
             ("warn", theme.warn),
         ];
-        let terms = (0..=5).map(|term| ("term", theme.term(term)));
+        let terms = (0..=5).map(|term| ("term", theme.term_style(term)));
         let rivals = theme.colors.rivals.iter().map(|color| ("rival", Style::new().fg(*color)));
         for (what, style) in named.into_iter().chain(terms).chain(rivals) {
             for (ground, colour) in grounds(theme) {
@@ -169,7 +169,7 @@ fn lines_are_visible_on_their_backgrounds() {
 #[test]
 fn colour_blind_users_distinguish_terms_and_states() {
     for (name, theme) in themes().filter(|(_, theme)| theme.name != ThemeName::Mono) {
-        let terms: Vec<Color> = (1..=5).map(|term| ink(theme.term(term))).collect();
+        let terms: Vec<Color> = (1..=5).map(|term| ink(theme.term_style(term))).collect();
         let states = [theme.bad, theme.warn].map(ink);
         for (what, colours, least) in [("terms", &terms[..], TERMS_APART), ("states", &states, STATES_APART)]
         {
@@ -214,8 +214,8 @@ fn colour_blind_users_distinguish_consecutive_backgrounds() {
     for (name, theme) in themes().filter(|(_, theme)| theme.name != ThemeName::Mono) {
         for term in 1..=5 {
             let next = term % 5 + 1;
-            let full = (theme.hue(term), theme.hue(next), GROUNDS_APART[0]);
-            let pale = (theme.pale(term), theme.pale(next), GROUNDS_APART[1]);
+            let full = (theme.term_background(term), theme.term_background(next), GROUNDS_APART[0]);
+            let pale = (theme.pale_term_background(term), theme.pale_term_background(next), GROUNDS_APART[1]);
             for ((one, other, least), (eyes, cones)) in
                 [full, pale].into_iter().flat_map(|pair| RED_GREEN.map(|eyes| (pair, EYES[eyes])))
             {
@@ -232,9 +232,9 @@ fn colour_blind_users_distinguish_consecutive_backgrounds() {
 #[test]
 fn text_is_readable_on_the_diagram_backgrounds() {
     for (name, theme) in themes() {
-        let terms = (1..=5).flat_map(|term| [theme.hue(term), theme.pale(term)]);
+        let terms = (1..=5).flat_map(|term| [theme.term_background(term), theme.pale_term_background(term)]);
         for ground in terms.chain([theme.colors.card, theme.colors.lost]) {
-            let style = theme.on(ground);
+            let style = theme.text_on(ground);
             let contrast = contrast(ink(style), ground);
             assert!(contrast >= TEXT, "{name}: {} on {ground} has {contrast:.2}", ink(style));
         }
@@ -243,9 +243,9 @@ fn text_is_readable_on_the_diagram_backgrounds() {
 
 #[test]
 fn the_mono_theme_has_only_greys() {
-    let theme = Theme::new(ThemeName::Mono, Depth::True, false);
+    let theme = Theme::new(ThemeName::Mono, ColorDepth::True, false);
     let styles = [theme.text, theme.accent, theme.key, theme.bad, theme.warn];
-    for style in styles.into_iter().chain((0..=5).map(|term| theme.term(term))) {
+    for style in styles.into_iter().chain((0..=5).map(|term| theme.term_style(term))) {
         let [red, green, blue] = light(ink(style));
         assert!(red == green && green == blue, "{style:?}");
     }
@@ -342,7 +342,7 @@ fn all_drawn_text_is_readable() {
 
 #[test]
 fn ascii_mode_has_a_stand_in_for_every_symbol_that_a_chinese_terminal_widens() {
-    let theme = Theme::new(ThemeName::Dark, Depth::True, true);
+    let theme = Theme::new(ThemeName::Dark, ColorDepth::True, true);
     let in_ascii = |text: &str| theme.ascii_fallback(&theme.spell_arrows(text)).into_owned();
     // Users' own symbols have none, and their letters need none.
     assert_eq!(in_ascii("∞ für 中文"), "? für 中文");

@@ -10,13 +10,13 @@ use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
 use synod::storage::settings::Settings;
 use synod::teaching::lesson::library::library;
-use synod::teaching::lesson::markup::{KEYS, plain};
+use synod::teaching::lesson::markup::{ACTION_KEYS, plain_lines};
 use synod::teaching::lesson::runner::Page;
 use synod::tui::action::UiCommand;
 use synod::tui::app::{State, address, touch, update};
 use synod::tui::home::navigation;
 use synod::tui::lab::keys::lesson_actions;
-use synod::tui::widgets::touch::{Item, Panel, Picture, ScreenKind};
+use synod::tui::widgets::touch::{Item, Panel, PictureSize, ScreenKind};
 
 const RUN: &str = "lab=cluster raft nodes=3\nfire n1 election";
 
@@ -28,7 +28,7 @@ pub fn open(address: &str, language: Language) -> State {
 }
 
 pub fn text(item: &Item) -> String {
-    plain(&item.blocks).join("\n")
+    plain_lines(&item.blocks).join("\n")
 }
 
 /// The current panel. Its buttons must have distinct names, and nothing in it may name a key.
@@ -36,9 +36,9 @@ pub fn panel(state: &State) -> Panel {
     let (panel, mut names) = (touch::panel(state), BTreeSet::new());
     for item in panel.items() {
         assert!(item.name.is_empty() || names.insert(&item.name), "two buttons are named {}", item.name);
-        let spans = item.blocks.iter().flat_map(|block| &block.spans).filter(|span| span.style.key);
+        let spans = item.blocks.iter().flat_map(|block| &block.spans).filter(|span| span.style.is_key_name);
         for label in spans.map(|span| span.text.clone()).chain([text(item)]) {
-            assert!(KEYS.iter().all(|(_, key)| *key != label), "{}: the key {label}", panel.page);
+            assert!(ACTION_KEYS.iter().all(|(_, key)| *key != label), "{}: the key {label}", panel.page_id);
         }
     }
     panel
@@ -81,8 +81,8 @@ fn heavy_buttons_lead_through_every_lesson_and_offer_every_action_that_it_needs(
                 () if has("solution") => "solution",
                 () if screen.awaits_mission() => "hint",
                 () if screen.awaits_action() => {
-                    for row in lesson_actions().filter(|row| screen.needs(row.verb)) {
-                        assert!(has(row.action.name()), "{}: no button {:?}", panel.page, row.action);
+                    for row in lesson_actions().filter(|row| screen.needs_verb(row.script_verb)) {
+                        assert!(has(row.action.name()), "{}: no button {:?}", panel.page_id, row.action);
                     }
                     "hint"
                 }
@@ -90,8 +90,8 @@ fn heavy_buttons_lead_through_every_lesson_and_offer_every_action_that_it_needs(
                 () => "option-0",
             };
             let is_blank =
-                panel.picture != Picture::Hidden && picture(&mut state, (48, 18)).trim().is_empty();
-            assert!(!is_blank, "{}", panel.page);
+                panel.picture != PictureSize::Hidden && picture(&mut state, (48, 18)).trim().is_empty();
+            assert!(!is_blank, "{}", panel.page_id);
             tap(&mut state, &[name]);
         }
         tap(&mut state, &["stop"]);
@@ -104,13 +104,13 @@ fn a_tap_on_the_diagram_continues_but_never_answers_or_acts() {
     let mut state = open("one-server", Language::En);
     while panel(&state).button("option-0").is_none() {
         picture(&mut state, (50, 22));
-        assert_eq!(state.hit_map.at(25, 11), Some(&UiCommand::Continue));
+        assert_eq!(state.hit_map.command_at(25, 11), Some(&UiCommand::Continue));
         tap(&mut state, &["next"]);
     }
     assert!(panel(&state).button("next").is_none());
     tap(&mut state, &["option-0"]);
     picture(&mut state, (50, 22));
-    assert_eq!(state.hit_map.at(25, 11), None);
+    assert_eq!(state.hit_map.command_at(25, 11), None);
 }
 
 #[test]
@@ -140,7 +140,7 @@ fn a_bug_is_injected_by_line_and_its_violation_is_played() {
     assert_eq!(last_command(&state), "break vote-for-all");
     assert!(panel(&state).items().any(|item| text(item) == "− if votedFor is another node: deny"));
     while panel(&state).button("watch").is_none() {
-        assert!(update::wake_in(&state).is_some());
+        assert!(update::time_to_next_tick(&state).is_some());
         update::tick(&mut state, std::time::Duration::ZERO);
     }
     tap(&mut state, &["watch", "watch"]);
@@ -225,7 +225,7 @@ fn the_goals_take_as_few_taps() {
     tap(&mut app, &["links", "[Heal]"]);
     assert!(!is_cut(&app));
     tap(&mut app, &["more", "faster", "new-run", "[Start over]"]);
-    assert!(lab(&app).run.session().history().is_empty() && lab(&app).clock.speed == 1);
+    assert!(lab(&app).run.session().history().is_empty() && lab(&app).playback.speed_level == 1);
     tap(&mut app, &["new-run", "[Log repair]"]);
     assert!(panel(&app).items().any(|item| text(item).contains("Press Next phase to watch the repair")));
 }

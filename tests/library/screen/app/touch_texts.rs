@@ -10,7 +10,7 @@ use std::time::Duration;
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
 use synod::teaching::lesson::library::library;
-use synod::teaching::lesson::markup::all_keys;
+use synod::teaching::lesson::markup::all_action_keys;
 use synod::tui::app::{State, update};
 use synod::tui::home::missions;
 use synod::tui::widgets::touch::text::{button_label, lab_button_label};
@@ -109,7 +109,7 @@ fn every_entry_of_the_catalogs_names_only_what_a_phone_has() {
 #[test]
 fn every_key_that_a_lesson_can_name_has_a_button() {
     for catalog in phone_languages().map(Language::catalog) {
-        for (_, key) in all_keys() {
+        for (_, key) in all_action_keys() {
             for label in [button_label(key, catalog), lab_button_label(key, catalog)] {
                 assert!(label != *key && !label.contains('.'), "{key}: {label}");
             }
@@ -149,7 +149,7 @@ fn faults_of(state: &mut State, panel: &Panel, size: (u16, u16)) -> Vec<String> 
     let labels: Vec<String> = panel.items().filter(|item| !item.name.is_empty()).map(text).collect();
     let later = ["enter", "d", "k", "r"].map(|key| button_label(key, state.catalog()));
     for item in panel.items().filter(|_| panel.button("sequence").is_some()) {
-        for span in item.blocks.iter().flat_map(|block| &block.spans).filter(|span| span.style.key) {
+        for span in item.blocks.iter().flat_map(|block| &block.spans).filter(|span| span.style.is_key_name) {
             let is_elsewhere = later.contains(&span.text) || span.text.contains(['›', '–']);
             if !is_elsewhere && !labels.iter().any(|label| label.starts_with(&span.text)) {
                 faults.push(format!("no button {}, in: {}", span.text, text(item)));

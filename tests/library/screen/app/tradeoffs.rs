@@ -15,7 +15,7 @@ use synod::tui::app::screen_reader::screen_reader_lines;
 use synod::tui::app::screens::Screen;
 use synod::tui::app::{address, update};
 use synod::tui::home::HomeItem;
-use synod::tui::theme::{Depth, Theme, ThemeName};
+use synod::tui::theme::{ColorDepth, Theme, ThemeName};
 use synod::tui::widgets::touch::ScreenKind;
 
 const CONCLUSION: &str = "Not waiting was faster";
@@ -23,7 +23,9 @@ const CONCLUSION: &str = "Not waiting was faster";
 /// Ticks until both runs are computed.
 fn compute(app: &mut App) {
     for _ in 0..10_000 {
-        if !matches!(app.screens.top(), Screen::Tradeoffs(_)) || app.wake_in() != Some(Duration::ZERO) {
+        if !matches!(app.screens.top(), Screen::Tradeoffs(_))
+            || app.time_to_next_tick() != Some(Duration::ZERO)
+        {
             return;
         }
         app.tick(Duration::ZERO);
@@ -58,7 +60,7 @@ fn the_first_question_in_both_languages_in_ascii_and_on_a_small_screen() {
     assert_screen_snapshot("tradeoffs-zh", &app, NARROW);
 
     press(&mut app, "L");
-    app.theme = Theme::new(ThemeName::Dark, Depth::None, true);
+    app.theme = Theme::new(ThemeName::Dark, ColorDepth::None, true);
     for keys in ["", "x", "esc o"] {
         press(&mut app, keys);
         assert!(narrow_screen(&mut app).is_ascii(), "{}", narrow_screen(&mut app));
@@ -92,7 +94,7 @@ fn the_charts_grow_before_the_conclusion_appears() {
 
     assert!((1..whole.matches('✗').count()).contains(&halfway.matches('✗').count()));
     assert!(!halfway.contains(CONCLUSION) && whole.contains(CONCLUSION));
-    assert_eq!(app.wake_in(), None);
+    assert_eq!(app.time_to_next_tick(), None);
 }
 
 #[test]
@@ -203,11 +205,11 @@ fn edits_stay_until_they_are_reset_and_are_in_the_link() {
 
     // Somebody else's link leaves the user's own experiment alone.
     address::open(&mut app, "wait-or-not");
-    assert_eq!(address::of(&app), "wait-or-not");
+    assert_eq!(address::current_address(&app), "wait-or-not");
     press(&mut app, "esc enter");
-    assert_eq!(address::of(&app), link);
+    assert_eq!(address::current_address(&app), link);
     press(&mut app, "R esc enter");
-    assert_eq!(address::of(&app), "wait-or-not");
+    assert_eq!(address::current_address(&app), "wait-or-not");
 
     address::open(&mut app, "wait-or-not/seed=2/a.ack=maj");
     assert_shows(&mut app, "The link to this trade-off is cut off.");
@@ -220,9 +222,9 @@ fn a_question_and_its_lesson_lead_to_each_other() {
         let question = questions().iter().find(|first| first.lesson == question.lesson).unwrap();
         let mut app = App(touch::open(&question.lesson, Language::En));
         press(&mut app, "T k 3 l");
-        assert_eq!(address::of(&app), question.lesson);
+        assert_eq!(address::current_address(&app), question.lesson);
         press(&mut app, "esc");
-        assert!(address::of(&app).starts_with(&question.id));
+        assert!(address::current_address(&app).starts_with(&question.id));
         assert_shows(&mut app, "u undo");
     }
 }
@@ -251,13 +253,13 @@ fn taps_move_the_cursor_change_the_experiment_and_open_the_lab() {
     let charts = picture(&mut app, (48, 18));
     let (row, line) = charts.lines().enumerate().find(|(_, line)| line.contains('✗')).unwrap();
     let column = line.chars().position(|mark| mark == '✗').unwrap();
-    let command = app.hit_map.at(column as u16 + 1, row as u16).unwrap().clone();
+    let command = app.hit_map.command_at(column as u16 + 1, row as u16).unwrap().clone();
     update::perform(&mut app, command);
     assert!(says(&app, "The write is lost"));
 
     tap(&mut app, &["next"]);
     assert_eq!(panel(&app).screen, ScreenKind::Lab);
-    assert!(panel(&app).position.ends_with(" s"));
+    assert!(panel(&app).progress_text.ends_with(" s"));
     tap(&mut app, &["leave", "crash", "option-1", "options", "option-0", "option-3"]);
     compute(&mut app);
     assert!(says(&app, "Primary-backup, 5 nodes") && picture(&mut app, (48, 18)).contains("n2 killed"));
@@ -284,14 +286,14 @@ fn random_keys_at_random_sizes_cause_no_panic() {
             screen(&mut app, size);
             assert!(!screen_reader_lines(&app).is_empty());
         }
-        assert!(address::of(&app).starts_with(id));
+        assert!(address::current_address(&app).starts_with(id));
     });
 }
 
 #[test]
 fn the_cuts_of_the_menu_add_up() {
     let mut app = open("follower-reads", "x enter enter");
-    let link = address::of(&app);
+    let link = address::current_address(&app);
     assert!(link.contains("=isolate-n3/") && link.contains("=cut-leader/"), "{link}");
     assert_shows(&mut app, "no majority");
 }

@@ -3,7 +3,7 @@
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 use ratatui::style::Color;
 use synod::tui::terminal::clipboard_sequence;
-use synod::tui::theme::{Depth, ThemeName};
+use synod::tui::theme::{ColorDepth, ThemeName};
 use synod::tui::widgets::input::TextInput;
 
 fn press(input: &mut TextInput, codes: &[KeyCode]) {
@@ -19,12 +19,12 @@ fn typing_replaces_a_suggested_text() {
         (&[KeyCode::Backspace, KeyCode::Char('Z')], "Z"),
         (&[KeyCode::End, KeyCode::Char('0')], "x=10"),
     ] {
-        let mut input = TextInput::placeholder("x=1");
+        let mut input = TextInput::with_placeholder("x=1");
         press(&mut input, codes);
         assert_eq!(input.text(), text);
         assert!(!input.is_placeholder());
     }
-    let mut input = TextInput::placeholder("x=1");
+    let mut input = TextInput::with_placeholder("x=1");
     input.insert("pasted");
     assert_eq!(input.text(), "pasted");
 }
@@ -62,7 +62,7 @@ fn each_theme_is_complete_and_has_its_name() {
     assert_eq!(ThemeName::all().collect::<Vec<_>>(), known);
     for tone in known {
         assert_eq!(ThemeName::find(tone.name()), Some(tone));
-        for depth in [Depth::Sixteen, Depth::Indexed, Depth::True] {
+        for depth in [ColorDepth::Sixteen, ColorDepth::Indexed, ColorDepth::True] {
             let palette = tone.palette(depth);
             assert_ne!(palette.text, palette.background);
             assert!(tone == ThemeName::Mono || palette.good != palette.bad, "{tone:?} {depth:?}");
@@ -70,10 +70,12 @@ fn each_theme_is_complete_and_has_its_name() {
     }
     // On white, yellow and bright colours are hard to read; greys are the terminal's own text colour.
     let on_white = [Color::Red, Color::Green, Color::Cyan, Color::Blue, Color::Magenta];
-    assert!(ThemeName::Light.palette(Depth::Sixteen).terms.iter().all(|colour| on_white.contains(colour)));
-    let light = synod::tui::theme::Theme::new(ThemeName::Light, Depth::Sixteen, false);
+    assert!(
+        ThemeName::Light.palette(ColorDepth::Sixteen).terms.iter().all(|colour| on_white.contains(colour))
+    );
+    let light = synod::tui::theme::Theme::new(ThemeName::Light, ColorDepth::Sixteen, false);
     assert!((1..=5).all(|term| on_white.contains(&light.term_text(term).fg.unwrap())));
-    assert_eq!(ThemeName::Mono.palette(Depth::Sixteen).terms, [Color::Reset; 5]);
+    assert_eq!(ThemeName::Mono.palette(ColorDepth::Sixteen).terms, [Color::Reset; 5]);
     assert_eq!(
         known.map(ThemeName::next),
         [ThemeName::Light, ThemeName::Contrast, ThemeName::Mono, ThemeName::Dark]

@@ -44,7 +44,7 @@ fn a_message_that_cannot_arrive_is_not_selected_while_another_can() {
         let mut app = home_lab("raft", &format!("→ {victim} k"));
         for _ in 0..6 {
             let selected = lab(&app).selection.message(&lab(&app).run).unwrap().clone();
-            assert!(lab(&app).run.arrives(&selected));
+            assert!(lab(&app).run.will_arrive(&selected));
             press(&mut app, "space");
             assert_eq!(last_event(&app), Event::Deliver(selected.message.id()));
         }

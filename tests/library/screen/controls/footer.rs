@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
 use synod::tui::lab::Notice;
-use synod::tui::theme::{Depth, Theme, ThemeName};
+use synod::tui::theme::{ColorDepth, Theme, ThemeName};
 
 #[test]
 fn a_key_that_is_ignored_gets_a_visible_answer() {
@@ -96,7 +96,7 @@ fn the_keys_of_the_footer_move_only_to_make_room_for_restarting() {
 #[test]
 fn the_ascii_footer_has_the_same_keys() {
     let mut app = home_lab("paxos", "");
-    app.theme = Theme::new(ThemeName::Dark, Depth::None, true);
+    app.theme = Theme::new(ThemeName::Dark, ColorDepth::None, true);
     let footer = footer_cells(&app, NARROW).concat();
     assert!(footer.starts_with("-> phase") && footer.contains("x network"), "{footer}");
 }
@@ -166,7 +166,7 @@ fn ask_for_offer(app: &mut App) {
 
     for _ in 0..MAX_HINTS {
         press(app, "H");
-        if matches!(lab(app).notice, Some(Notice::Offer(_))) {
+        if matches!(lab(app).notice, Some(Notice::HintOffer(_))) {
             return;
         }
     }
@@ -187,7 +187,7 @@ fn the_victim_keeps_its_name_beside_the_restart() {
         let mut app = home_lab(protocol, keys);
         let victim = lab(&app).selection.node;
         for is_ascii in [false, true] {
-            app.theme = Theme::new(ThemeName::Dark, Depth::None, is_ascii);
+            app.theme = Theme::new(ThemeName::Dark, ColorDepth::None, is_ascii);
             assert_footer_has(&mut app, &[80, 90, 100, 120], &["k", victim.name(), "c", "r", "?"]);
         }
     }

@@ -11,7 +11,7 @@ use synod::sim::script::LocatedText;
 use synod::storage::journal;
 use synod::storage::settings::Settings;
 use synod::tui::action::{LabCommand, UiCommand};
-use synod::tui::app::{Flow, State, update};
+use synod::tui::app::{LoopRequest, State, update};
 
 const FIGURE_7: [&str; 7] = [
     "S1: 1 1 1 4 4 5 5 6 6 6",
@@ -80,7 +80,7 @@ fn figure_7_is_typed_read_and_watched_on_a_small_screen() {
 fn the_script_in_the_pane_is_copied_and_its_run_is_left_for_the_given_state() {
     let mut app = home_lab("raft", "`:given n1 1,2; n2 1` enter");
     let copy = |app: &mut App| match app.perform("copy") {
-        Flow::Copy(sequence) => sequence,
+        LoopRequest::CopyToClipboard(sequence) => sequence,
         other => panic!("{other:?}"),
     };
     let saved_run = copy(&mut app);

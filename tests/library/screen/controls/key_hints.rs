@@ -11,7 +11,7 @@ use synod::storage::settings::Settings;
 use synod::teaching::lesson::lesson;
 use synod::tui::action::{MenuKind, UiCommand};
 use synod::tui::app::bindings::{binding, help_keys};
-use synod::tui::app::{Flow, State};
+use synod::tui::app::{LoopRequest, State};
 use synod::tui::home::navigation;
 use synod::tui::lab::Lab;
 use synod::tui::lab::keys::{self, Mode, help_lines};
@@ -69,11 +69,13 @@ fn did(name: &str, before: &Observed, app: &App) -> bool {
         "go-there" => now.cursor != before.cursor && now.moments == before.moments,
         "walk" => now.told != before.told && now.cursor == before.cursor,
         "play-found" => now.branches == before.branches + 1,
-        "time-out" => last(app, |event| matches!(event, Event::Timeout(..))) || asks(app, MenuKind::Leader),
+        "time-out" => {
+            last(app, |event| matches!(event, Event::Timeout(..))) || asks(app, MenuKind::LeaderToName)
+        }
         "crash" => now.down == before.down + 1,
         "restart" => now.down + 1 == before.down,
         "drop-sent" => last(app, |event| matches!(event, Event::Drop(_))) && now.down == before.down,
-        "watch" => lab(app).clock.playing && lab(app).run.session().history().has_future(),
+        "watch" => lab(app).playback.playing && lab(app).run.session().history().has_future(),
         "drop" => last(app, |event| matches!(event, Event::Drop(_))),
         "request" => types(app, "request n"),
         "search" => types(app, "/"),
@@ -86,7 +88,7 @@ fn did(name: &str, before: &Observed, app: &App) -> bool {
         "break" if before.focus == Pane::Algorithm => {
             !lab(app).algorithm.listing(&lab(app).run).bugs_of_selected_line().is_empty()
         }
-        "break" => asks(app, MenuKind::BreakRule),
+        "break" => asks(app, MenuKind::FeaturedBugs),
         "change-line" => {
             asks(app, MenuKind::LineBugs) || last(app, |event| matches!(event, Event::FixBug(_)))
         }
@@ -94,12 +96,12 @@ fn did(name: &str, before: &Observed, app: &App) -> bool {
         "palette" => asks(app, MenuKind::Palette),
         "links" => asks(app, MenuKind::Network),
         "new-run" => asks(app, MenuKind::NewRun),
-        "faster" => lab(app).clock.speed == 1,
-        "slower" => lab(app).clock.speed == -1,
+        "faster" => lab(app).playback.speed_level == 1,
+        "slower" => lab(app).playback.speed_level == -1,
         "next-pane" | "next-page" => now.focus != before.focus,
         "sequence" => now.moments == before.moments && now.sequence != before.sequence,
         "inspect" => lab(app).panes.has_inspector() && now.moments == before.moments,
-        "play" => lab(app).clock.playing,
+        "play" => lab(app).playback.playing,
         // These select something, which is impossible at the end of a list.
         "node" | "up" | "down" => now.moments == before.moments && app.screens.overlay().is_none(),
         other => panic!("nobody knows what {other} is"),
@@ -171,41 +173,41 @@ fn each_key_of_the_lab_does_what_its_label_says() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn every_key_that_the_help_lists_does_something() {
     for line in help_lines() {
-        let key = keys::key(line.label).0;
+        let key = keys::key_by_label(line.key_label).0;
         let mut scenes = SCENES.iter().skip(1).map(|(_, scene)| scene());
-        let mut app = scenes.find(|app| binding(app, key).is_some()).expect(line.label);
+        let mut app = scenes.find(|app| binding(app, key).is_some()).expect(line.key_label);
         // The node that `1` selects must not be selected already.
-        if line.label == keys::DIGITS {
+        if line.key_label == keys::DIGITS_LABEL {
             press(&mut app, "2");
         }
 
         let before = screen(&mut app, (120, 36));
         let flow = app.key(key);
-        assert!(flow == Flow::Quit || screen(&mut app, (120, 36)) != before, "{}", line.label);
+        assert!(flow == LoopRequest::Quit || screen(&mut app, (120, 36)) != before, "{}", line.key_label);
     }
 }
 
 #[test]
 fn the_help_lists_every_key_once() {
     for &mode in Mode::VARIANTS {
-        for key in mode.rows().filter_map(|row| row.label()) {
+        for key in mode.rows().filter_map(|row| row.key_label()) {
             let covers = |label: &&str| {
                 *label == key
                     || ["↑↓", "+ -"].contains(label) && label.contains(key)
                     || (*label, key) == ("f ctrl-p", "f")
             };
-            assert_eq!(mode.help_lines().map(|line| line.label).filter(covers).count(), 1, "{key}");
+            assert_eq!(mode.help_lines().map(|line| line.key_label).filter(covers).count(), 1, "{key}");
         }
     }
 }
 
 #[test]
 fn lessons_name_the_keys_of_the_table() {
-    for (name, label) in synod::teaching::lesson::markup::KEYS {
+    for (name, label) in synod::teaching::lesson::markup::ACTION_KEYS {
         // In a lesson, `tab` opens the lab first.
         let label = label.strip_prefix("tab ").unwrap_or(label);
-        let row = keys::ROWS.iter().find(|row| row.action.name() == name);
-        assert!(row.is_none_or(|row| row.label() == Some(label)), "{name}");
+        let row = keys::ACTION_ROWS.iter().find(|row| row.action.name() == name);
+        assert!(row.is_none_or(|row| row.key_label() == Some(label)), "{name}");
     }
 }
 
@@ -256,8 +258,9 @@ fn learn(id: &str, task: usize) -> App {
 
 /// Whether the lesson did what the key means.
 fn told(meaning: &UiCommand, before: &App, now: &App) -> bool {
-    let events =
-        |app: &App| app.screens.lesson().and_then(|story| Some(story.runner.learner_run()?.attempt.events()));
+    let events = |app: &App| {
+        app.screens.lesson().and_then(|story| Some(story.runner.learner_run()?.attempt.event_count()))
+    };
     let position = |app: &App| app.screens.lesson().map(|story| (story.runner.position().task, story.page()));
     match meaning {
         UiCommand::Continue | UiCommand::SkipPage | UiCommand::Back => {
@@ -265,21 +268,23 @@ fn told(meaning: &UiCommand, before: &App, now: &App) -> bool {
         }
         UiCommand::Deliver | UiCommand::ApplyVerb(_) => events(now) > events(before) || now.notice.is_some(),
         UiCommand::DeliverPhase => events(now) > events(before),
-        UiCommand::Undo | UiCommand::StepBack => events(now) < events(before),
-        UiCommand::SelectIndex(option) => now.screens.lesson().unwrap().runner.chosen() == Some(*option),
-        UiCommand::SelectNode(node) => now.screens.lesson().unwrap().node == *node,
-        UiCommand::Why | UiCommand::Inspect | UiCommand::Fields => {
-            now.screens.lesson().unwrap().why.is_some() || now.notice.is_some()
+        UiCommand::UndoLastKey | UiCommand::UndoLastMove => events(now) < events(before),
+        UiCommand::SelectIndex(option) => {
+            now.screens.lesson().unwrap().runner.chosen_option() == Some(*option)
         }
-        UiCommand::Play => now.screens.lesson().unwrap().autoplay_in.is_some(),
-        UiCommand::Lab => now.screens.lab().is_some(),
+        UiCommand::SelectNode(node) => now.screens.lesson().unwrap().selected_node == *node,
+        UiCommand::Why | UiCommand::ToggleInspector | UiCommand::ToggleMessageFields => {
+            now.screens.lesson().unwrap().why_explanation.is_some() || now.notice.is_some()
+        }
+        UiCommand::AutoplayLesson => now.screens.lesson().unwrap().time_to_next_page.is_some(),
+        UiCommand::OpenLab => now.screens.lab().is_some(),
         UiCommand::OpenTradeoff => {
             matches!(now.screens.top(), synod::tui::app::screens::Screen::Tradeoffs(_))
         }
-        UiCommand::Help => now.screens.help().is_some(),
-        UiCommand::Language | UiCommand::ToggleDetail => now.language != before.language,
+        UiCommand::Help => now.screens.help_page().is_some(),
+        UiCommand::NextLanguage | UiCommand::ToggleDetail => now.language != before.language,
         UiCommand::ToggleMouse => now.is_mouse_on != before.is_mouse_on,
-        UiCommand::Theme => now.theme.name != before.theme.name,
+        UiCommand::NextTheme => now.theme.name != before.theme.name,
         UiCommand::Close => now.screens.lesson().is_none(),
         UiCommand::Quit | UiCommand::MoveSelection(_) | UiCommand::Hint => true,
         other => panic!("{other:?} is not known here"),

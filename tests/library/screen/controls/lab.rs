@@ -48,9 +48,9 @@ pub fn column(app: &App) -> String {
     let (rows, panes) = (rows(&screen_buffer(app, WIDE)), &lab(app).panes);
     let layout = layout(app, Rect::new(0, 0, WIDE.0, WIDE.1));
     let area = match app.screens.overlay() {
-        Some(Overlay::Menu(_)) => layout.window,
-        Some(_) => Rect::new(layout.panel.x, 1, layout.panel.width, WIDE.1 - 2),
-        None if panes.side().is_some() || panes.focus() == Pane::Explanation => layout.panel,
+        Some(Overlay::Menu(_)) => layout.overlay_window,
+        Some(_) => Rect::new(layout.side_pane.x, 1, layout.side_pane.width, WIDE.1 - 2),
+        None if panes.side_pane().is_some() || panes.focus() == Pane::Explanation => layout.side_pane,
         None => Rect::new(0, 0, WIDE.0, WIDE.1),
     };
     let text = area.rows().map(|row| rows[usize::from(row.y)].chars().skip(row.x.into()).collect::<String>());
@@ -153,10 +153,10 @@ fn rare_panes_open_over_the_right_column_and_close_with_esc() {
                 let seen = screen(&mut app, size);
                 // The algorithm is titled with its protocol and paper.
                 let title =
-                    if pane == Pane::Algorithm { "pseudocode.raft.title".into() } else { pane.title() };
+                    if pane == Pane::Algorithm { "pseudocode.raft.title".into() } else { pane.title_key() };
                 assert!(seen.contains(app.catalog().get(&title)), "{size:?} {pane:?}\n{seen}");
                 press(&mut app, "↓ ↓ esc");
-                assert!(lab(&app).panes.side().is_none() && app.screens.lab().is_some());
+                assert!(lab(&app).panes.side_pane().is_none() && app.screens.lab().is_some());
             }
         }
     }
@@ -188,9 +188,9 @@ fn two_keys_explain_a_missing_vote() {
     // It returns to where the question came from, and the arrows select what `space` delivers.
     press(&mut app, "esc");
     assert_eq!(lab(&app).panes.focus(), Pane::InFlight);
-    let before = lab(&app).selection.current_event(&lab(&app).run);
+    let before = lab(&app).selection.selected_or_next_event(&lab(&app).run);
     press(&mut app, "↓");
-    assert_ne!(lab(&app).selection.current_event(&lab(&app).run), before);
+    assert_ne!(lab(&app).selection.selected_or_next_event(&lab(&app).run), before);
     press(&mut app, "space");
     assert!(
         !lab(&app).run.pending_events().contains(&lab(&app).selection.event.unwrap())
@@ -370,7 +370,7 @@ fn a_click_selects_and_a_second_one_opens() {
         assert_eq!(lab(&app).selection.node.to_string(), "n4");
         let mut app = led(&[]);
         click(&mut app, size, "no violation");
-        assert_eq!(lab(&app).panes.side(), Some(Pane::Guarantees));
+        assert_eq!(lab(&app).panes.side_pane(), Some(Pane::Guarantees));
         let cells = (0..size.0).step_by(7).flat_map(|x| (0..size.1).map(move |y| (x, y)));
         for (x, y) in sample(cells, 23) {
             let kind = MouseEventKind::Down(MouseButton::Left);
@@ -400,7 +400,7 @@ fn views_of_show_open_from_the_menu() {
         app.screens.lab_mut().unwrap().panes.show_timeline(false);
         press(&mut app, &format!("v [Timeline] tab*{page}"));
         assert!(lab(&app).panes.has_timeline());
-        assert_eq!(lab(&app).panes.side(), Some(Pane::Printed));
+        assert_eq!(lab(&app).panes.side_pane(), Some(Pane::Printed));
         let printed = lab(&app)
             .run
             .session()
@@ -408,6 +408,6 @@ fn views_of_show_open_from_the_menu() {
         let seen = screen(&mut app, SIZES[0]);
         assert!(seen.contains(printed.unwrap().lines().next().unwrap()), "{}\n{seen}", view.name);
         press(&mut app, "esc");
-        assert!(lab(&app).panes.side().is_none());
+        assert!(lab(&app).panes.side_pane().is_none());
     }
 }

@@ -12,7 +12,7 @@ use synod::catalog::PROTOCOLS;
 use synod::model::{Event, ReadMode};
 use synod::session::OtherRun;
 use synod::tui::action::{LabCommand, MenuKind, UiCommand};
-use synod::tui::app::{Flow, update};
+use synod::tui::app::{LoopRequest, update};
 use synod::tui::lab::Notice;
 use synod::tui::lab::overlay::Overlay;
 use synod::tui::lab::overlay::menu::{Menu, MenuItem};
@@ -42,7 +42,7 @@ impl Crawler {
         app.reduced_motion = true;
         // Choosing the usual theme can only change another one.
         if state == STATES[0] {
-            update::perform(&mut app, UiCommand::Theme);
+            update::perform(&mut app, UiCommand::NextTheme);
         }
         press_without_frames(&mut app, state);
         app
@@ -89,7 +89,7 @@ impl Crawler {
             }
 
             press_without_frames(&mut app, "enter");
-            let has_started = lab(&app).search.is_some() || lab(&app).panes.side().is_some();
+            let has_started = lab(&app).search.is_some() || lab(&app).panes.side_pane().is_some();
             assert!(has_started && app.screens.overlay().is_none(), "{name}\n{}", narrow_screen(&mut app));
             play_on(&mut app, &name);
             searches.push(name);
@@ -101,24 +101,24 @@ impl Crawler {
         let mut app = self.lab_in(state);
         app.screens.lab_mut().unwrap().notice = None;
         // Only a wide screen has a pane beside the picture, which can be zoomed.
-        if lab(&app).panes.side().is_some() {
+        if lab(&app).panes.side_pane().is_some() {
             app.size = WIDE;
         }
-        let before = (render(&mut app), lab(&app).run.origin());
+        let before = (render(&mut app), lab(&app).run.step_id());
 
         update::perform(&mut app, item.command.clone());
-        if item.command == UiCommand::LabCommand(LabCommand::SavePhases) {
+        if item.command == UiCommand::LabCommand(LabCommand::SaveTrailAsSvg) {
             remove_saved_picture(&app);
         }
         // A prompt for the rest of a command must suggest something that works.
         if matches!(app.screens.overlay(), Some(Overlay::Prompt(prompt)) if prompt.prefix != ":") {
             press_without_frames(&mut app, "enter");
         }
-        if let Some(Notice::Stopped(stop)) = &lab(&app).notice {
+        if let Some(Notice::CommandFailed(stop)) = &lab(&app).notice {
             return Err(format!("is refused: {stop}"));
         }
-        let after = (render(&mut app), lab(&app).run.origin());
-        if after == before && app.flow == Flow::default() {
+        let after = (render(&mut app), lab(&app).run.step_id());
+        if after == before && app.loop_request == LoopRequest::default() {
             return Err("changes nothing".into());
         }
         play_on(&mut app, name);
@@ -218,7 +218,7 @@ fn a_proposer_in_the_minority_leaves_its_rival_a_majority() {
 fn break_a_rule_keeps_its_other_protocol_after_a_story() {
     let mut app = home_lab("raft", "b tab");
     assert_eq!(lab(&app).run.facts().profile.name, "raft");
-    synod::tui::app::lab_host::open_to_break_a_rule(&mut app, "raft");
+    synod::tui::app::lab_host::open_with_bug_menu(&mut app, "raft");
     press(&mut app, "g b tab");
     assert_eq!(lab(&app).run.facts().profile.name, "paxos");
 }

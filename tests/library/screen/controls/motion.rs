@@ -12,7 +12,7 @@ fn frames_after(app: &mut App, name: &str) -> (Vec<Vec<String>>, Duration) {
     app.key(key(name).unwrap());
     let mut frames = vec![rows(&render(app))];
     let mut time = Duration::ZERO;
-    while let Some(interval) = app.wake_in() {
+    while let Some(interval) = app.time_to_next_tick() {
         assert!(interval <= Duration::from_secs(1) / 30);
         time += interval;
         assert!(app.tick(interval));

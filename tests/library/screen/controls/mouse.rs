@@ -20,10 +20,10 @@ const SIZES: [(u16, u16); 3] = [(40, 12), (80, 24), LAPTOP];
 /// The index and the place of each item of the open menu.
 fn items(state: &mut State) -> Vec<(usize, Area)> {
     render(state);
-    let regions = state.hit_map.regions.iter();
+    let regions = state.hit_map.click_regions.iter();
     regions
         .filter_map(|(area, command)| match command {
-            Some(UiCommand::Choose(index)) => Some((*index, *area)),
+            Some(UiCommand::OpenIndex(index)) => Some((*index, *area)),
             _ => None,
         })
         .collect()
@@ -104,7 +104,7 @@ fn home_leads_to_the_main_list_from_every_screen() {
         let toolbar = Toolbar::of(&app);
         update::touch::press(&mut app, toolbar.button("home").unwrap());
 
-        assert_eq!(address::of(&app), "");
+        assert_eq!(address::current_address(&app), "");
         assert!(screen(&mut app, LAPTOP).contains("Paxos lab"), "{address}");
         assert!(Toolbar::of(&app).button("home").is_none());
     }
@@ -141,7 +141,7 @@ fn a_click_on_a_featured_bug_shows_it_failing() {
     click(&mut app, LAPTOP, "Vote without comparing logs");
     let shown = screen(&mut app, LAPTOP);
     assert!(shown.lines().next().unwrap().contains("Vote without comparing logs"), "{shown}");
-    assert!(lab(&app).clock.playing && app.screens.overlay().is_none());
+    assert!(lab(&app).playback.playing && app.screens.overlay().is_none());
 }
 
 #[test]
@@ -155,9 +155,9 @@ fn a_second_click_delivers_only_the_message_that_it_hits() {
     let hit_map = std::mem::take(&mut start().hit_map);
     let (mut clicked, mut deliveries) = (Vec::new(), 0);
 
-    for (Area { column, row, .. }, command) in hit_map.regions.clone() {
+    for (Area { column, row, .. }, command) in hit_map.click_regions.clone() {
         let Some(UiCommand::LabCommand(LabCommand::Select(_, Some(target)))) = command else { continue };
-        if hit_map.at(column, row) != command.as_ref() || clicked.contains(&target) {
+        if hit_map.command_at(column, row) != command.as_ref() || clicked.contains(&target) {
             continue;
         }
         clicked.push(target);

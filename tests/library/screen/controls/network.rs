@@ -92,7 +92,8 @@ fn the_menu_makes_the_network_lossy_and_a_phase_says_what_was_lost() {
 
 #[test]
 fn the_menu_heals_cut_slow_and_lossy_links_but_the_command_only_cut_ones() {
-    let faults = |app: &App| (is_cut(app), lab(app).run.facts().slow_links.len(), lab(app).run.loss());
+    let faults =
+        |app: &App| (is_cut(app), lab(app).run.facts().slow_links.len(), lab(app).run.loss_percent());
     for entry in PROTOCOLS.thin(5) {
         let mut app = home_lab(
             entry.profile.name,

@@ -158,7 +158,7 @@ fn a_finished_run_stays_as_it_is() {
     let mut app = five_node_lab("paxos", "<decide-value>");
     let steps = lab(&app).run.facts().step;
     press(&mut app, "→");
-    assert_eq!((lab(&app).run.facts().step, app.wake_in()), (steps, None));
+    assert_eq!((lab(&app).run.facts().step, app.time_to_next_tick()), (steps, None));
     assert!(screen(&mut app, (80, 24)).contains("Press N to start over"));
 }
 

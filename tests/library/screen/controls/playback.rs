@@ -37,7 +37,7 @@ fn writes_keep_arriving_while_the_run_plays() {
         let mut app = home_lab(entry.profile.name, "p");
         pass_quarters(&mut app, 130);
         let takes_one = entry.profile.liveness.is_single_decree;
-        assert_eq!(lab(&app).clock.playing, !takes_one, "{}", entry.profile.name);
+        assert_eq!(lab(&app).playback.playing, !takes_one, "{}", entry.profile.name);
         assert!(
             if takes_one { confirmed(&app) == 1 } else { confirmed(&app) >= 3 },
             "{}",
@@ -71,7 +71,7 @@ fn automatic_writes_can_be_turned_off_and_never_enter_a_replay() {
 
     app.perform("writes");
     press(&mut app, "`:back 20` enter");
-    assert!(!lab(&app).clock.playing, "going back pauses");
+    assert!(!lab(&app).playback.playing, "going back pauses");
     press(&mut app, "p");
     pass_quarters(&mut app, 30);
     assert!(

@@ -40,14 +40,15 @@ fn enter_delivers_after_any_other_input() {
     }
 
     let mut app = home_lab("raft", &format!("{NO_SERVER} c"));
-    update::perform(&mut app, UiCommand::Press(KeyCode::Enter));
+    update::perform(&mut app, UiCommand::PressKey(KeyCode::Enter));
     assert_eq!(lab(&app).run.facts().step, step + 1, "a button is pressed on purpose");
 }
 
 #[test]
 fn in_an_exercise_only_the_second_enter_after_a_refused_key_delivers() {
     // These lessons have exercises that allow only some moves.
-    let cards = course::route().filter(|card| ["paxos-adopt", "raft-split-vote"].contains(&&*card.id));
+    let cards =
+        course::course_lessons().filter(|card| ["paxos-adopt", "raft-split-vote"].contains(&&*card.id));
     let mut refusals = 0;
     for (card, task) in cards.flat_map(|card| exercises(card).into_iter().map(move |task| (card, task))) {
         let after = |keys| lesson_after(&card.id, task, keys, Language::En);

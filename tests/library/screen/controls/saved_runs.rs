@@ -141,7 +141,7 @@ fn a_saved_run_opens_at_the_prompt_and_the_run_that_was_left_is_kept() {
     let mut blank = home_lab("paxos", &format!("`:load {file}` enter"));
     assert_eq!(lab(&blank).run.session().script(), saved);
     press(&mut blank, "B");
-    assert_eq!(lab(&blank).run.branch(), "main");
+    assert_eq!(lab(&blank).run.branch_name(), "main");
 
     let mut busy = home_lab("paxos", "→ →");
     let left = state(&busy);
@@ -173,18 +173,18 @@ fn a_saved_run_opens_at_the_prompt_and_the_run_that_was_left_is_kept() {
 #[test]
 fn a_run_that_outgrows_its_link_says_so_once() {
     let mut state = open("lab=cluster raft nodes=3 seed=1 format=5\nfire n1 election", Language::En);
-    let shown = address::announce(&mut state, None);
+    let shown = address::update_shown_address(&mut state, None);
     assert!(shown.starts_with("lab="), "{shown}");
     assert!(state.screens.lab().unwrap().notice.is_none());
     tap(&mut state, &["more", "line"]);
     synod::tui::app::update::touch::set_text(&mut state, "step 800");
     tap(&mut state, &["next"]);
-    while state.screens.lab().unwrap().is_running() {
+    while state.screens.lab().unwrap().is_command_running() {
         synod::tui::app::update::tick(&mut state, std::time::Duration::from_millis(10));
     }
-    assert_eq!(address::announce(&mut state, Some(&shown)), "lab");
+    assert_eq!(address::update_shown_address(&mut state, Some(&shown)), "lab");
     assert!(text(&panel(&state).notice.unwrap()).contains("too long for a link"));
     tap(&mut state, &["next"]);
-    assert_eq!(address::announce(&mut state, Some("lab")), "lab");
+    assert_eq!(address::update_shown_address(&mut state, Some("lab")), "lab");
     assert!(panel(&state).notice.is_none());
 }

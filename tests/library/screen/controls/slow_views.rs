@@ -16,7 +16,7 @@ fn printed(session: &Session, view: &str) -> String {
 }
 
 fn finish_search(app: &mut App) {
-    while app.wake_in().is_some() {
+    while app.time_to_next_tick().is_some() {
         app.tick(Duration::from_millis(20));
     }
 }
@@ -33,11 +33,14 @@ fn a_key_stops_the_search_of_a_view_which_otherwise_prints_the_same_as_a_script(
         press(&mut app, "esc");
         assert_shows(&mut app, &format!("Stopped without a result: show {view}"));
         finish_search(&mut app);
-        assert!(!matches!(lab(&app).notice, Some(Notice::Text(_))));
+        assert!(!matches!(lab(&app).notice, Some(Notice::PrintedView(_))));
 
         press(&mut app, &format!("`:show {view}` enter"));
         finish_search(&mut app);
-        assert!(matches!(&lab(&app).notice, Some(Notice::Text(text)) if *text == expected), "{expected}");
+        assert!(
+            matches!(&lab(&app).notice, Some(Notice::PrintedView(text)) if *text == expected),
+            "{expected}"
+        );
     }
 }
 

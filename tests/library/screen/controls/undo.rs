@@ -63,7 +63,7 @@ fn state(session: &Session) -> String {
 
 /// The state, and where in the session it is.
 fn place(app: &App) -> (String, String) {
-    (state(lab(app).run.session()), lab(app).run.branch())
+    (state(lab(app).run.session()), lab(app).run.branch_name())
 }
 
 /// Checks that `u` has returned to a place. After an intervention, a newer branch without it takes the old one's place.
@@ -79,10 +79,10 @@ fn assert_returned(app: &App, (expected_state, branch): &(String, String), conte
 /// Presses the keys of an action, and waits until it is over.
 fn act(app: &mut App, keys: &str) {
     press(app, keys);
-    while lab(app).is_running() {
+    while lab(app).is_command_running() {
         app.tick(Duration::from_millis(1));
     }
-    if lab(app).clock.playing {
+    if lab(app).playback.playing {
         app.tick(Duration::from_secs(2));
     }
     while app.screens.overlay().is_some() || lab(app).is_anything_open() {

@@ -29,8 +29,10 @@ fn selected(state: &State) -> u64 {
 
 /// A cell of the last frame in which a click selects this message.
 pub fn cell_of(state: &State, message: u64) -> Option<(u16, u16)> {
-    let mut corners = state.hit_map.regions.iter().map(|(area, _)| (area.column, area.row));
-    corners.find(|(column, row)| state.hit_map.at(*column, *row) == Some(&UiCommand::SelectMessage(message)))
+    let mut corners = state.hit_map.click_regions.iter().map(|(area, _)| (area.column, area.row));
+    corners.find(|(column, row)| {
+        state.hit_map.command_at(*column, *row) == Some(&UiCommand::SelectMessage(message))
+    })
 }
 
 fn click(state: &mut State, message: u64) {
@@ -58,7 +60,7 @@ fn a_click_or_a_tap_selects_an_arrow_and_a_second_one_delivers_it() {
 fn a_message_that_cannot_arrive_can_be_selected_and_dropped_but_not_delivered() {
     let mut state = campaign();
     screen(&mut state, NORMAL);
-    let blocked = page(&state).diagram.messages.iter().find(|message| !message.arrives).unwrap().id;
+    let blocked = page(&state).diagram.messages.iter().find(|message| !message.can_arrive).unwrap().id;
     click(&mut state, blocked);
     assert_eq!(selected(&state), blocked);
 
@@ -137,11 +139,11 @@ fn assert_each_has_an_arrow(state: &mut State) {
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn each_message_on_the_way_to_a_solution_is_named_and_selected_on_its_arrow() {
-    in_parallel(sample(course::route(), 7), |card| {
+    in_parallel(sample(course::course_lessons(), 7), |card| {
         for (index, size) in exercises(card).into_iter().flat_map(|index| [(index, NORMAL), (index, RING)]) {
             let mut state = State { size, ..lesson_after(&card.id, index, "", Language::En) };
             for command in card.lesson().tasks[index].commands() {
-                if page(&state).is_reached() {
+                if page(&state).is_task_solved() {
                     break;
                 }
                 assert_each_has_an_arrow(&mut state);
@@ -150,7 +152,7 @@ fn each_message_on_the_way_to_a_solution_is_named_and_selected_on_its_arrow() {
                 }
 
                 let lesson = state.screens.lesson_mut().unwrap();
-                lesson.runner.act(&command.command.to_string(), &mut |_| {}).unwrap();
+                lesson.runner.run_command(&command.command.to_string(), &mut |_| {}).unwrap();
                 refresh(lesson);
             }
         }

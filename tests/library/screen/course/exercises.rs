@@ -8,7 +8,7 @@ use crate::screen::driver::press;
 use synod::i18n::Language;
 use synod::teaching::lesson::format::TaskKind;
 use synod::teaching::lesson::library::LessonCard;
-use synod::teaching::lesson::markup::plain;
+use synod::teaching::lesson::markup::plain_lines;
 use synod::teaching::lesson::sheet::{Compactness, TextRole, lay_out};
 use synod::teaching::lesson::{Page, library};
 use synod::tui::app::State;
@@ -25,22 +25,28 @@ fn assert_shows(state: &mut State, texts: &[String]) {
 /// Checks that the page has gained an explanation, and that all its text is on the screen.
 fn assert_explained(state: &mut State) {
     screen(state, NORMAL);
-    let mut items = page(state).items(state.catalog());
-    let own_items = page(state).runner.items();
+    let mut items = page(state).items_below_diagram(state.catalog());
+    let own_items = page(state).runner.page_items();
     assert!(
         items.iter().any(|item| item.role == TextRole::Explanation && !own_items.contains(item)),
         "{items:?}"
     );
 
-    items.retain(|item| item.role != TextRole::Earlier);
+    items.retain(|item| item.role != TextRole::EarlierText);
     // Conditions give way to the instructions if there is no room for both.
-    let area = page(state).cached_layout.as_ref().unwrap().layout.text;
-    if lay_out(&page(state).items(state.catalog()), area.columns.into(), Compactness::NoEmptyRows, 0).len()
+    let area = page(state).cached_layout.as_ref().unwrap().layout.text_area;
+    if lay_out(
+        &page(state).items_below_diagram(state.catalog()),
+        area.columns.into(),
+        Compactness::NoEmptyRows,
+        0,
+    )
+    .len()
         > area.rows.into()
     {
-        items.retain(|item| !matches!(item.role, TextRole::Condition(_)));
+        items.retain(|item| !matches!(item.role, TextRole::Condition { .. }));
     }
-    let texts: Vec<String> = items.iter().flat_map(|item| plain(&item.blocks)).collect();
+    let texts: Vec<String> = items.iter().flat_map(|item| plain_lines(&item.blocks)).collect();
     assert_shows(state, &texts);
 }
 
@@ -53,23 +59,23 @@ fn solve_and_rewind(state: &mut State) {
     let start = page(state).diagram.clone();
     let count_and_par = Vec::from_iter(runner.event_score().map(|text| state.catalog().format(&text)));
     screen(state, NORMAL);
-    while state.hit_map.text_rows.1 > 0 {
+    while state.hit_map.text_rows_shown_and_below.1 > 0 {
         press(state, "space");
     }
     assert_shows(state, &count_and_par);
 
     for line in solution {
         let lesson = state.screens.lesson_mut().unwrap();
-        lesson.runner.act(&line, &mut |_| {}).unwrap();
+        lesson.runner.run_command(&line, &mut |_| {}).unwrap();
         refresh(lesson);
         assert_explained(state);
-        if page(state).is_reached() {
+        if page(state).is_task_solved() {
             break;
         }
 
         for hint in hints.drain(..) {
             press(state, "H");
-            assert_shows(state, &plain(&hint));
+            assert_shows(state, &plain_lines(&hint));
             assert_explained(state);
         }
     }
@@ -83,7 +89,7 @@ fn solve_and_rewind(state: &mut State) {
 fn play_exercises(card: &LessonCard) {
     let lesson = card.lesson();
     for (index, task) in lesson.tasks.iter().enumerate() {
-        if task.kind == TaskKind::Act && !lesson.is_mission(index) {
+        if task.kind == TaskKind::Exercise && !lesson.is_mission(index) {
             for language in [Language::En, Language::Zh] {
                 solve_and_rewind(&mut lesson_after(&card.id, index, "", language));
             }
@@ -101,11 +107,11 @@ fn every_exercise_explains_its_moves_gives_its_hints_says_solved_and_starts_over
 fn a_move_is_explained_in_the_words_of_the_lab() {
     let mut state = open("kill-a-leader", "successor");
     after(&mut state, "3 k 5 t space");
-    let items = page(&state).items(state.catalog());
+    let items = page(&state).items_below_diagram(state.catalog());
     let explanation = items.iter().rfind(|item| item.role == TextRole::Explanation).unwrap();
 
     press(&mut state, "tab");
-    assert_shows(&mut state, &plain(&explanation.blocks));
+    assert_shows(&mut state, &plain_lines(&explanation.blocks));
 }
 
 #[test]
@@ -122,22 +128,22 @@ fn golf_shows_par_first_and_a_tap_starts_another_attempt() {
 #[test]
 fn a_lesson_is_finished_without_its_exam_question_which_is_one_key_away() {
     let mut state = lesson_after("one-server", usize::MAX, "", Language::En);
-    while !page(&state).is_last() {
+    while !page(&state).is_last_page() {
         assert_ne!(page(&state).page(), Page::Exam);
         press(&mut state, "pgdn");
     }
-    let record = page(&state).runner.record();
+    let record = page(&state).runner.progress_record();
     let offer = after(&mut state, "");
     assert!(offer.contains("★ Replicas agree if"), "{offer}");
     assert!(record.finished && offer.contains("e exam question"), "{offer}");
 
     assert!(after(&mut state, "e").contains("in your own words"));
-    assert_eq!(page(&state).runner.record(), record);
+    assert_eq!(page(&state).runner.progress_record(), record);
     assert_eq!(after(&mut state, "←"), offer);
 
     tap(&mut state, &["exam", "next"]);
     let mut answer = after(&mut state, "");
-    while state.hit_map.text_rows.1 > 0 {
+    while state.hit_map.text_rows_shown_and_below.1 > 0 {
         answer += &after(&mut state, "space");
     }
     assert!(answer.contains("Next lesson") && !answer.contains('★'), "{answer}");
@@ -159,6 +165,6 @@ fn an_exercise_is_not_won_by_a_state_that_only_looks_like_its_solution() {
     {
         let mut state = open(id, task);
         press(&mut state, keys);
-        assert!(!page(&state).is_reached(), "{task}");
+        assert!(!page(&state).is_task_solved(), "{task}");
     }
 }

@@ -15,7 +15,7 @@ use synod::i18n::Language;
 use synod::session::incidents::incidents;
 use synod::teaching::lesson::format::TaskKind;
 use synod::teaching::lesson::{check, lesson, library};
-use synod::tui::lab::mission::Stage;
+use synod::tui::lab::mission::MissionStage;
 
 mod cases;
 mod hints;
@@ -46,7 +46,7 @@ fn lesson_ids() -> Vec<&'static str> {
 
 fn parts_of(id: &str) -> Vec<Part> {
     let lesson = lesson(id).unwrap();
-    let turns = (0..lesson.tasks.len()).filter(|task| lesson.tasks[*task].kind == TaskKind::Act);
+    let turns = (0..lesson.tasks.len()).filter(|task| lesson.tasks[*task].kind == TaskKind::Exercise);
     let turns =
         turns.map(|task| if lesson.is_mission(task) { Part::Mission(task) } else { Part::Exercise(task) });
     turns.chain([Part::Pages]).collect()
@@ -58,13 +58,13 @@ fn read_pages(player: &mut Player, random: &mut Rng) {
 
     for _ in 0..MAX_PAGES {
         let page = player.page();
-        if page.is_last() {
+        if page.is_last_page() {
             return;
         }
 
         if page.awaits_action() || page.awaits_mission() {
             player.press("pgdn");
-        } else if page.is_question() && player.state.hit_map.text_rows.1 == 0 {
+        } else if page.is_question() && player.state.hit_map.text_rows_shown_and_below.1 == 0 {
             player.press(&format!("{} space", 1 + random.below(page.runner.task().options.len())));
         } else {
             player.press("space");
@@ -76,7 +76,7 @@ fn read_pages(player: &mut Player, random: &mut Rng) {
 fn stray_move(player: &mut Player, random: &mut Rng) {
     let node = random.one_of(&player.page().diagram.cards).id.number();
     let arrows = random.below(player.page().diagram.messages.len().clamp(1, 4));
-    let needed: Vec<&str> = player.page().needed_keys().collect();
+    let needed: Vec<&str> = player.page().needed_verbs().collect();
 
     match random.below(12) {
         0 | 1 => player.press("→"),
@@ -84,14 +84,14 @@ fn stray_move(player: &mut Player, random: &mut Rng) {
         3 | 4 => player.press(&format!("↓*{arrows} space")),
         5..=7 => player.press(&format!("{node} {}", random.pick(&needed).unwrap_or("space"))),
         8 | 9 => player.press(&format!("{node} {}", random.one_of(&["k", "r", "t", "c", "x", "d"]))),
-        10 if player.page().runner.has_hint() => player.press("H"),
+        10 if player.page().runner.has_unshown_hint() => player.press("H"),
         _ => player.press(random.one_of(&["u", "↑ d", "space"])),
     }
 }
 
 fn play_exercise(player: &mut Player, random: &mut Rng) {
     for _ in 0..STRAY_MOVES {
-        if !player.page().is_reached() && !player.is_lost() {
+        if !player.page().is_task_solved() && !player.is_lost() {
             stray_move(player, random);
         }
     }
@@ -126,7 +126,7 @@ fn play_mission(player: &mut Player, random: &mut Rng) {
             player.undo_missed_goal();
         }
     }
-    if player.stage() == Some(Stage::Solved) {
+    if player.stage() == Some(MissionStage::Solved) {
         player.outcome.is_won = true;
         player.press("esc");
         player.read_on();

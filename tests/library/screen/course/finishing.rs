@@ -27,9 +27,9 @@ fn play(runner: &mut Runner, guesses: &[String]) {
         if runner.position().page == Page::Exercise {
             let solution: Vec<String> = task.commands().map(|command| command.command.to_string()).collect();
             for line in solution {
-                runner.act(&line, &mut |_| {}).unwrap();
+                runner.run_command(&line, &mut |_| {}).unwrap();
             }
-        } else if !runner.options().is_empty() {
+        } else if !runner.answer_options().is_empty() {
             let right =
                 runner.playthrough().played_tasks[runner.position().task].correct_option(task).unwrap();
             let is_guess = guesses.contains(task.id.get_ref());
@@ -55,7 +55,7 @@ impl Tally {
             let count = |kind| lesson.tasks.iter().filter(|task| task.kind == kind).count();
             tally.answers += count(TaskKind::Predict) - guesses(card).len();
             tally.guesses += guesses(card).len();
-            tally.puzzles += count(TaskKind::Act);
+            tally.puzzles += count(TaskKind::Exercise);
         }
         tally
     }
@@ -95,7 +95,7 @@ fn assert_reads(state: &mut State, texts: &[String]) {
         let is_unexpected = |word: &&str| seen.contains(word) && !texts.concat().contains(word);
         assert!(!["guess", "猜", "Retry", "重做"].iter().any(is_unexpected), "{seen}");
     }
-    assert_eq!(state.hit_map.text_rows.1, 0, "the page does not fit");
+    assert_eq!(state.hit_map.text_rows_shown_and_below.1, 0, "the page does not fit");
 }
 
 /// The row of each lesson of a part, with its tick and its score.
@@ -105,16 +105,17 @@ fn ticked_rows(part: &str, language: Language) -> Vec<String> {
         let values = [("title", card.title(language).to_string().into()), ("score", score.into())];
         format!("✓ {}", language.catalog().fill("course.lesson-score", &values))
     };
-    course::route().filter(|card| card.chapter == part).map(row).collect()
+    course::course_lessons().filter(|card| card.chapter == part).map(row).collect()
 }
 
 fn take_course(language: Language) {
     let with_score = |key, score: String| language.catalog().fill(key, &[("score", score.into())]);
-    let completion = with_score("course.complete-scored", Tally::of(course::route()).total(language));
+    let completion =
+        with_score("course.complete-scored", Tally::of(course::course_lessons()).total(language));
 
     let mut state = after(&[], language);
     for part in ["agree", "raft", "paxos"] {
-        let cards = || course::route().filter(|card| card.chapter == part);
+        let cards = || course::course_lessons().filter(|card| card.chapter == part);
         address::open(&mut state, &cards().next().unwrap().id);
         for card in cards() {
             let open = state.screens.lesson_mut().unwrap();
@@ -122,7 +123,7 @@ fn take_course(language: Language) {
             lesson::update::enter_page(open, true);
             lesson::update::save_progress(&mut state);
 
-            let is_last = course::route().last().is_some_and(|last| last.id == card.id);
+            let is_last = course::course_lessons().last().is_some_and(|last| last.id == card.id);
             let result =
                 with_score("course.lesson-done-scored", Tally::of([card].into_iter()).text(language));
             assert_reads(&mut state, &[if is_last { completion.clone() } else { result }]);
@@ -135,8 +136,8 @@ fn take_course(language: Language) {
     press(&mut state, "enter");
     assert_reads(&mut state, &[completion]);
 
-    let stored = super::wrong_answer_count(state.store.as_ref().unwrap().progress());
-    assert_eq!(stored, course::route().flat_map(guesses).count(), "wrong guesses are still stored");
+    let stored = super::wrong_answer_count(state.progress_store.as_ref().unwrap().progress());
+    assert_eq!(stored, course::course_lessons().flat_map(guesses).count(), "wrong guesses are still stored");
 }
 
 #[test]
@@ -148,8 +149,8 @@ fn a_course_with_every_guess_wrong_has_a_perfect_score_on_every_page() {
 #[test]
 fn a_finished_lesson_is_ticked_whatever_was_missed_in_it() {
     let mut state = after(&["kill-a-leader", "one-decides"], Language::En);
-    let store = state.store.as_mut().unwrap();
-    store.change("kill-a-leader", |record| record.answer("one-back", "all", false));
+    let store = state.progress_store.as_mut().unwrap();
+    store.update_lesson("kill-a-leader", |record| record.set_answer("one-back", "all", false));
     address::open(&mut state, "quorum");
     skip_to_end(&mut state);
     assert_reads(&mut state, &["✓ Lesson complete Basics".into()]);
@@ -169,7 +170,11 @@ fn a_finished_lesson_is_ticked_whatever_was_missed_in_it() {
 #[test]
 fn a_part_with_only_guesses_has_no_score() {
     let mut state = after(&[], Language::En);
-    state.store.as_mut().unwrap().change("one-server", |record| record.answer("good-year", "differ", true));
+    state
+        .progress_store
+        .as_mut()
+        .unwrap()
+        .update_lesson("one-server", |record| record.set_answer("good-year", "differ", true));
     address::open(&mut state, "quorum");
     skip_to_end(&mut state);
     lesson::update::open_next(&mut state);
@@ -191,7 +196,11 @@ fn whichever_lesson_is_finished_last_says_that_the_course_is_complete() {
             skip_to_end(&mut state);
 
             let seen = screen(&mut state, NORMAL).join("\n");
-            assert_eq!((seen.contains(text), state.hit_map.text_rows.1), (is_complete, 0), "{seen}");
+            assert_eq!(
+                (seen.contains(text), state.hit_map.text_rows_shown_and_below.1),
+                (is_complete, 0),
+                "{seen}"
+            );
         }
     }
 }

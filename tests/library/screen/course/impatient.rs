@@ -10,9 +10,9 @@ use synod::model::Event;
 use synod::teaching::lesson::course;
 use synod::teaching::lesson::format::TaskKind;
 use synod::teaching::lesson::library::LessonCard;
-use synod::teaching::lesson::markup::plain;
+use synod::teaching::lesson::markup::plain_lines;
 use synod::tui::app::State;
-use synod::tui::lab::mission::Stage;
+use synod::tui::lab::mission::MissionStage;
 
 const LOSS: &str = "Press u to go back";
 /// How often a key is held.
@@ -21,16 +21,16 @@ const PRESSES: usize = 24;
 /// The exercises and missions of the course, each with the index of its task.
 fn tasks() -> Vec<(&'static LessonCard, usize)> {
     let mut all = Vec::new();
-    for card in course::route() {
+    for card in course::course_lessons() {
         let lesson = card.lesson();
-        let indexes = (0..lesson.tasks.len()).filter(|index| lesson.tasks[*index].kind == TaskKind::Act);
+        let indexes = (0..lesson.tasks.len()).filter(|index| lesson.tasks[*index].kind == TaskKind::Exercise);
         all.extend(indexes.map(|index| (card, index)));
     }
     all
 }
 
 fn is_all_ticked(state: &State) -> bool {
-    page(state).runner.conditions().iter().all(|(_, is_met)| *is_met)
+    page(state).runner.conditions_with_status().iter().all(|(_, is_met)| *is_met)
 }
 
 /// Presses keys, and returns whether the screen then reports a loss. All goals must be ticked exactly after a win.
@@ -38,9 +38,9 @@ fn is_all_ticked(state: &State) -> bool {
 fn loses(state: &mut State, keys: &str) -> bool {
     let seen = after(state, keys);
     let stage = state.screens.lab().and_then(|lab| lab.run.mode.mission()).map(|mission| mission.stage);
-    let is_lost = seen.contains(LOSS) || stage == Some(Stage::Missed);
+    let is_lost = seen.contains(LOSS) || stage == Some(MissionStage::GoalMissed);
 
-    assert_eq!(is_all_ticked(state), page(state).is_reached(), "{seen}");
+    assert_eq!(is_all_ticked(state), page(state).is_task_solved(), "{seen}");
     assert!(!(is_all_ticked(state) && is_lost), "{seen}");
     is_lost
 }
@@ -50,8 +50,8 @@ fn hold(key: &str, card: &LessonCard, index: usize) -> State {
     let mut state = lesson_after(&card.id, index, "", Language::En);
     for _ in 0..PRESSES {
         press(&mut state, key);
-        assert_eq!(is_all_ticked(&state), page(&state).is_reached(), "{} {index}: {key}", card.id);
-        if page(&state).is_reached() {
+        assert_eq!(is_all_ticked(&state), page(&state).is_task_solved(), "{} {index}: {key}", card.id);
+        if page(&state).is_task_solved() {
             break;
         }
     }
@@ -91,12 +91,13 @@ impl Learner {
         let mut names: Vec<String> = offers.map(String::from).collect();
 
         if let Some(lab) = self.state.screens.lab() {
-            names
-                .extend(lab.run.mode.mission().unwrap().line.split('`').skip(1).step_by(2).map(String::from));
+            names.extend(
+                lab.run.mode.mission().unwrap().goal_text.split('`').skip(1).step_by(2).map(String::from),
+            );
         } else {
-            let blocks = page(&self.state).runner.items().into_iter().flat_map(|item| item.blocks);
+            let blocks = page(&self.state).runner.page_items().into_iter().flat_map(|item| item.blocks);
             let spans = blocks.flat_map(|block| block.spans);
-            names.extend(spans.filter(|span| span.style.key).map(|span| span.text));
+            names.extend(spans.filter(|span| span.style.is_key_name).map(|span| span.text));
         }
 
         self.known_keys.extend(names.iter().filter_map(|name| key(name)).map(Input::Key));
@@ -143,11 +144,12 @@ impl Learner {
     fn solve_exercise(&mut self, index: usize) {
         let playthrough = page(&self.state).runner.playthrough();
         let (played, history) = (&playthrough.played_tasks[index], playthrough.run.history());
-        let path = history.path(played.end().moment).split_off(history.path(played.begin.moment).len());
+        let path =
+            history.path(played.end_state().moment).split_off(history.path(played.start_state.moment).len());
         let events: Vec<Event> = path.iter().map(|id| history.moment(*id).unwrap().event.clone()).collect();
 
         for event in events {
-            if !page(&self.state).is_reached() {
+            if !page(&self.state).is_task_solved() {
                 self.make_move(&event);
             }
         }
@@ -169,7 +171,7 @@ fn no_solution_needs_a_key_that_only_a_hint_names() {
             } else {
                 learner.solve_exercise(index);
             }
-            assert!(page(&learner.state).is_reached(), "{} {index}", card.id);
+            assert!(page(&learner.state).is_task_solved(), "{} {index}", card.id);
         }
     });
 }
@@ -198,12 +200,12 @@ fn whoever_achieves_the_title_wins_in_any_order() {
     ] {
         let mut state = open(id, task);
         for input in parse(keys) {
-            if !page(&state).is_reached() {
+            if !page(&state).is_task_solved() {
                 send(&mut state, input);
                 assert!(!loses(&mut state, ""), "{task}: {}", after(&mut state, ""));
             }
         }
-        assert!(page(&state).is_reached(), "{task}: {}", after(&mut state, ""));
+        assert!(page(&state).is_task_solved(), "{task}: {}", after(&mut state, ""));
     }
 }
 
@@ -213,8 +215,8 @@ fn whoever_achieves_the_title_wins_in_any_order() {
 fn no_task_or_goal_reads_as_a_list_of_steps() {
     for (card, index) in tasks() {
         let state = lesson_after(&card.id, index, "", Language::En);
-        let items = page(&state).runner.items();
-        let text = items.iter().flat_map(|item| plain(&item.blocks)).collect::<Vec<_>>().join(" ");
+        let items = page(&state).runner.page_items();
+        let text = items.iter().flat_map(|item| plain_lines(&item.blocks)).collect::<Vec<_>>().join(" ");
         for words in ["Press ", "Select ", "Then ", "nly then", "until "] {
             assert!(!text.contains(words), "{}: {text}", card.id);
         }

@@ -8,7 +8,7 @@ use synod::teaching::lesson::{course, lesson};
 
 /// All screens of an exercise on the way through these keys, and whether they have solved it.
 fn play(id: &str, task: &str, keys: &str, language: Language) -> (String, bool) {
-    let mut state = lesson_after(id, lesson(id).unwrap().task(task).unwrap(), "", language);
+    let mut state = lesson_after(id, lesson(id).unwrap().task_index(task).unwrap(), "", language);
     let mut rows = Vec::new();
     for key in std::iter::once("").chain(keys.split(' ')) {
         press(&mut state, key);
@@ -16,7 +16,7 @@ fn play(id: &str, task: &str, keys: &str, language: Language) -> (String, bool) 
             rows.extend(screen(&mut state, size));
         }
     }
-    (rows.join("\n"), state.screens.lesson().unwrap().is_reached())
+    (rows.join("\n"), state.screens.lesson().unwrap().is_task_solved())
 }
 
 #[test]
@@ -73,9 +73,9 @@ fn a_move_is_explained_without_a_field_or_an_option_that_no_page_has_named() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn no_picture_of_the_course_has_a_name_before_a_text_explains_it() {
     let mut unknown = vec!["Ack", "commitIndex", "refusals=", "Monotonic", "LogCabin"];
-    for card in course::route() {
+    for card in course::course_lessons() {
         let mut state = lesson_after(&card.id, 0, "", Language::En);
-        while let Some(page) = state.screens.lesson().filter(|page| !page.is_last()) {
+        while let Some(page) = state.screens.lesson().filter(|page| !page.is_last_page()) {
             let blocks = page.runner.text().into_iter().flat_map(|paragraph| paragraph.blocks);
             for span in blocks.flat_map(|block| block.spans).filter(|span| span.style.strong) {
                 unknown.retain(|term| *term != span.text);

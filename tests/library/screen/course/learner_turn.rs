@@ -7,7 +7,7 @@ use crate::screen::harness::{App, until_quiet};
 use synod::i18n::Language;
 use synod::teaching::lesson::format::TaskKind;
 use synod::teaching::lesson::library;
-use synod::teaching::lesson::markup::plain;
+use synod::teaching::lesson::markup::plain_lines;
 use synod::teaching::lesson::sheet::TextRole;
 use synod::tui::app::State;
 use synod::tui::lab::keys::lesson_actions;
@@ -34,7 +34,9 @@ fn the_footer_has_every_key_that_the_task_needs() {
     let mut wrong = Vec::new();
     for card in sample(library(), 8) {
         let lesson = card.lesson();
-        for (place, task) in lesson.tasks.iter().enumerate().filter(|(_, task)| task.kind == TaskKind::Act) {
+        for (place, task) in
+            lesson.tasks.iter().enumerate().filter(|(_, task)| task.kind == TaskKind::Exercise)
+        {
             // A mission is played with the footer of the lab.
             if lesson.is_mission(place) {
                 continue;
@@ -45,14 +47,15 @@ fn the_footer_has_every_key_that_the_task_needs() {
                 let mut words = line.split(' ');
                 let verb = words.next().unwrap();
                 let story = state.screens.lesson().unwrap();
-                if story.is_reached() {
+                if story.is_task_solved() {
                     break;
                 }
-                let (node, messages) = (story.node.to_string(), story.deliverable().count());
+                let (node, messages) = (story.selected_node.to_string(), story.deliverable().count());
                 let mut keys = vec!["?"];
                 keys.extend(if story.has_acted() { Some("u") } else { (place > 0).then_some("←") });
-                if let Some(key) =
-                    lesson_actions().find(|action| action.verb == verb).and_then(|action| action.label())
+                if let Some(key) = lesson_actions()
+                    .find(|action| action.script_verb == verb)
+                    .and_then(|action| action.key_label())
                 {
                     let other = words.next().filter(|other| other.len() == 2 && **other != node);
                     if let Some(other) = other {
@@ -65,10 +68,10 @@ fn the_footer_has_every_key_that_the_task_needs() {
                 }
                 wrong.extend(missing(&mut state, &keys).map(|why| format!("{} {line}: {why}", card.id)));
                 let story = state.screens.lesson_mut().unwrap();
-                story.runner.act(&line, &mut |_| {}).unwrap();
+                story.runner.run_command(&line, &mut |_| {}).unwrap();
                 refresh(story);
             }
-            assert!(state.screens.lesson().unwrap().is_reached(), "{} {place}", card.id);
+            assert!(state.screens.lesson().unwrap().is_task_solved(), "{} {place}", card.id);
         }
     }
     assert!(wrong.is_empty(), "{wrong:#?}");
@@ -97,7 +100,7 @@ fn assert_marks_turn(id: &str, task: usize) {
 #[test]
 fn an_exercise_says_that_it_is_your_turn_and_a_mission_how_to_skip_it() {
     let lesson = synod::teaching::lesson::lesson("raft-replicate").unwrap();
-    for task in [Some(0), lesson.task("thief"), lesson.task("stop-writes")] {
+    for task in [Some(0), lesson.task_index("thief"), lesson.task_index("stop-writes")] {
         assert_marks_turn("raft-replicate", task.unwrap());
     }
 }
@@ -107,7 +110,8 @@ fn an_exercise_says_that_it_is_your_turn_and_a_mission_how_to_skip_it() {
 fn every_exercise_and_mission_marks_the_learners_turn() {
     for card in library() {
         let lesson = card.lesson();
-        for (index, _) in lesson.tasks.iter().enumerate().filter(|(_, task)| task.kind == TaskKind::Act) {
+        for (index, _) in lesson.tasks.iter().enumerate().filter(|(_, task)| task.kind == TaskKind::Exercise)
+        {
             assert_marks_turn(&card.id, index);
         }
     }
@@ -117,7 +121,7 @@ fn every_exercise_and_mission_marks_the_learners_turn() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_footer_never_offers_to_restart_a_node_that_must_stay_down() {
     let id = "raft-election-restriction";
-    let task = synod::teaching::lesson::lesson(id).unwrap().task("anyway").unwrap();
+    let task = synod::teaching::lesson::lesson(id).unwrap().task_index("anyway").unwrap();
     let footer = |keys| {
         let mut app = App(lesson_after(id, task, keys, Language::En));
         until_quiet(&mut app);
@@ -136,11 +140,11 @@ fn the_footer_never_offers_to_restart_a_node_that_must_stay_down() {
 fn the_text_of_an_exercise_of_the_course_describes_its_start_in_words_that_stay_true() {
     let of_the_present =
         ["so far", "has yet to", "needs one more", "is in flight", "already in flight", " lacks "];
-    for card in synod::teaching::lesson::course::route() {
+    for card in synod::teaching::lesson::course::course_lessons() {
         let lesson = card.lesson();
         for index in (0..lesson.tasks.len()).filter(|index| !lesson.is_mission(*index)) {
             let task = &lesson.tasks[index];
-            let texts = task.text.all().filter(|_| task.kind == TaskKind::Act);
+            let texts = task.text.all().filter(|_| task.kind == TaskKind::Exercise);
             for text in texts.map(|(_, text)| text.source.get_ref()) {
                 assert!(!of_the_present.iter().any(|words| text.contains(words)), "{text}");
             }
@@ -152,9 +156,10 @@ fn the_text_of_an_exercise_of_the_course_describes_its_start_in_words_that_stay_
 fn the_first_hint_returns_when_a_move_ends_a_later_one() {
     let lesson = synod::teaching::lesson::lesson("kill-a-leader").unwrap();
     let hint_after = |keys| {
-        let state = lesson_after("kill-a-leader", lesson.task("successor").unwrap(), keys, Language::En);
-        let items = state.screens.lesson().unwrap().runner.items();
-        items.into_iter().find(|item| item.role == TextRole::Hint).map(|item| plain(&item.blocks))
+        let state =
+            lesson_after("kill-a-leader", lesson.task_index("successor").unwrap(), keys, Language::En);
+        let items = state.screens.lesson().unwrap().runner.page_items();
+        items.into_iter().find(|item| item.role == TextRole::Hint).map(|item| plain_lines(&item.blocks))
     };
     assert!(hint_after("H").is_some() && hint_after("H H") != hint_after("H"));
     assert_eq!(hint_after("H H 3 k"), hint_after("H"));

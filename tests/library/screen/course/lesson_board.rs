@@ -16,7 +16,7 @@ const WIDE: (u16, u16) = (120, 36);
 const PHONE: (u16, u16) = (43, 38);
 
 fn open(id: &str, task: &str, keys: &str) -> State {
-    lesson_after(id, lesson(id).unwrap().task(task).unwrap(), keys, Language::En)
+    lesson_after(id, lesson(id).unwrap().task_index(task).unwrap(), keys, Language::En)
 }
 
 fn text(id: &str, task: &str, keys: &str, size: (u16, u16)) -> String {
@@ -76,7 +76,7 @@ fn the_board_of_a_paxos_lesson_has_the_same_area_in_every_task() {
         for task in 0..lesson(id).unwrap().tasks.len() {
             let mut state = lesson_after(id, task, "", Language::En);
             screen(&mut state, (100, 30));
-            let area = state.screens.lesson().unwrap().cached_layout.as_ref().unwrap().layout.area;
+            let area = state.screens.lesson().unwrap().cached_layout.as_ref().unwrap().layout.diagram_area;
             areas.push((area.column, area.row, area.columns));
         }
         assert!(areas.iter().all(|area| *area == areas[0]), "{id}: {areas:?}");
@@ -86,7 +86,7 @@ fn the_board_of_a_paxos_lesson_has_the_same_area_in_every_task() {
 #[test]
 fn a_legend_without_room_is_not_drawn_over_the_table() {
     // The Chinese model answer leaves just enough rows for the table.
-    let last = lesson("paxos-adopt").unwrap().task("rule").unwrap();
+    let last = lesson("paxos-adopt").unwrap().task_index("rule").unwrap();
     let seen =
         screen(&mut lesson_after("paxos-adopt", last, "space e space", Language::Zh), NORMAL).join("\n");
     let headings = seen.lines().find(|row| row.contains("1.n4")).unwrap();
@@ -166,7 +166,7 @@ fn a_phone_stacks_two_runs_and_keeps_their_balances() {
     let file = include_str!("../../../../lessons/raft/raft-figure-8.toml")
         .replace("id = \"two-banks\"", "id = \"two-banks\"\ntwin = []\nsides.en = [\"bug\", \"Raft\"]");
     let lesson = synod::teaching::lesson::Lesson::parse(file.as_bytes()).unwrap();
-    let task = lesson.task("two-banks");
+    let task = lesson.task_index("two-banks");
     let mut state = State { reduced_motion: true, ..crate::screen::course::lesson::home(Language::En) };
     synod::tui::lesson::update::open(&mut state, lesson.into(), task).unwrap();
 
@@ -185,7 +185,7 @@ fn an_open_question_shows_no_count_and_no_verdict() {
         for (index, _) in lesson.tasks.iter().enumerate().filter(|(_, task)| task.kind == TaskKind::Predict) {
             page.runner.go_to(index);
             enter_page(page, true);
-            for overview in [&page.overview, &page.twin_overview] {
+            for overview in [&page.board_state, &page.twin_board_state] {
                 for round in &overview.rounds {
                     assert!(
                         round.quorum_progress.is_none() && !matches!(round.state, RoundState::Stuck(_)),
@@ -219,9 +219,9 @@ fn the_table_agrees_with_the_map_in_every_frame() {
     for time in (0..page.playback.as_ref().unwrap().animation.duration_ms()).step_by(50) {
         page.playback.as_mut().unwrap().time = Duration::from_millis(time);
         let cards = &page.playback.as_ref().unwrap().frame().diagram.cards;
-        let entries: usize = cards.iter().map(|card| card.row.len()).sum();
+        let entries: usize = cards.iter().map(|card| card.table_row.len()).sum();
         let tiles =
-            page.shown_overview().table.grid.columns.iter().flat_map(|column| &column.tiles).flatten();
+            page.shown_board_state().table.grid.columns.iter().flat_map(|column| &column.tiles).flatten();
         assert_eq!(tiles.count(), entries, "at {time} ms");
         totals.push(entries);
     }

@@ -125,7 +125,7 @@ fn only_the_key_phrase_of_a_text_a_caption_or_a_conclusion_is_bold() {
     ));
     for _ in 0..3 {
         let buffer = render(&mut state);
-        let area = state.screens.lesson().unwrap().cached_layout.as_ref().unwrap().layout.text;
+        let area = state.screens.lesson().unwrap().cached_layout.as_ref().unwrap().layout.text_area;
         let cells = (area.column..area.column + area.columns).map(|x| &buffer[(x, area.row)]);
         let bold: String =
             cells.filter(|cell| cell.modifier.contains(Modifier::BOLD)).map(|cell| cell.symbol()).collect();
@@ -144,7 +144,7 @@ fn the_text_begins_at_one_place_throughout_a_lesson() {
             let layout = &state.screens.lesson().unwrap().cached_layout.as_ref().unwrap().layout;
             // A text without a picture begins at the top.
             if !layout.diagrams.is_empty() {
-                places.insert((layout.text.column, layout.text.row));
+                places.insert((layout.text_area.column, layout.text_area.row));
             }
         }
         assert_eq!(places.len(), 1, "{id}: {places:?}");

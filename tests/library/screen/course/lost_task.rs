@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 use synod::i18n::Language;
 use synod::teaching::lesson::format::TaskKind;
-use synod::teaching::lesson::markup::plain;
+use synod::teaching::lesson::markup::plain_lines;
 use synod::teaching::lesson::{Lesson, Page, course, lesson};
 use synod::tui::app::{State, update};
 use synod::tui::lesson::LessonScreen;
@@ -19,7 +19,7 @@ const OFFER: &str = "Press u to go back to before that move";
 const HINT: &str = "Your next move could be to ";
 
 pub fn open(id: &str, task: &str) -> State {
-    lesson_after(id, lesson(id).unwrap().task(task).unwrap(), "", Language::En)
+    lesson_after(id, lesson(id).unwrap().task_index(task).unwrap(), "", Language::En)
 }
 
 pub fn page(state: &State) -> &LessonScreen {
@@ -27,13 +27,13 @@ pub fn page(state: &State) -> &LessonScreen {
 }
 
 pub fn moves(state: &State) -> u64 {
-    page(state).runner.learner_run().unwrap().attempt.events()
+    page(state).runner.learner_run().unwrap().attempt.event_count()
 }
 
 /// Presses keys and waits for the background work. Returns the words of an 80x24 screen on one line.
 pub fn after(state: &mut State, keys: &str) -> String {
     press(state, keys);
-    while synod::tui::lesson::update::wake_in(page(state)).is_some() {
+    while synod::tui::lesson::update::time_to_next_tick(page(state)).is_some() {
         update::tick(state, Duration::ZERO);
     }
     let rows = screen(state, NORMAL).join(" ");
@@ -42,7 +42,7 @@ pub fn after(state: &mut State, keys: &str) -> String {
 
 /// The screen with the last hint, after which the key would offer the solution.
 fn hint(state: &mut State) -> String {
-    while page(state).runner.has_hint() {
+    while page(state).runner.has_unshown_hint() {
         press(state, "H");
     }
     after(state, "")
@@ -51,7 +51,7 @@ fn hint(state: &mut State) -> String {
 /// Solves the task with nothing but the hints on the screen.
 fn follow_hints(state: &mut State) {
     for _ in 0..60 {
-        if page(state).is_reached() {
+        if page(state).is_task_solved() {
             return;
         }
         if moves(state) == 0 {
@@ -86,7 +86,7 @@ fn random_move(state: &mut State, random: &mut impl FnMut(usize) -> usize) -> St
     let nodes = page(state).diagram.cards.len();
     press(state, &(1 + random(nodes)).to_string());
 
-    let mut choices: Vec<String> = page(state).needed_keys().map(String::from).collect();
+    let mut choices: Vec<String> = page(state).needed_verbs().map(String::from).collect();
     let messages = page(state).deliverable().count();
     if messages > 0 {
         choices.extend(std::iter::repeat_n(format!("↓*{} space", random(messages)), 3));
@@ -107,7 +107,7 @@ fn go_astray(state: &mut State, seed: u64, length: usize) -> usize {
         let before = moves(state);
         let keys = random_move(state, &mut random);
         let text = after(state, &keys);
-        if page(state).is_reached() {
+        if page(state).is_task_solved() {
             break;
         }
         if text.contains(OFFER) {
@@ -130,10 +130,10 @@ fn go_astray(state: &mut State, seed: u64, length: usize) -> usize {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn heavy_random_moves_in_every_task_of_the_route_always_leave_a_way_on() {
     let mut losses = 0;
-    for card in course::route() {
+    for card in course::course_lessons() {
         let lesson = card.lesson();
         for (index, task) in lesson.tasks.iter().enumerate() {
-            if task.kind != TaskKind::Act || lesson.is_mission(index) {
+            if task.kind != TaskKind::Exercise || lesson.is_mission(index) {
                 continue;
             }
             for seed in 0..by_tier(2, 12) {
@@ -193,7 +193,7 @@ fn a_condition_on_a_node_that_stays_down_is_proved_impossible() {
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_move_after_which_the_search_fails_is_not_called_a_mistake_and_can_still_win() {
-    let index = lesson("mystery-f").unwrap().task("again").unwrap();
+    let index = lesson("mystery-f").unwrap().task_index("again").unwrap();
     for (language, offer, blame) in
         [(Language::En, "or play on.", "mistake"), (Language::Zh, "继续尝试", "问题")]
     {
@@ -202,7 +202,7 @@ fn a_move_after_which_the_search_fails_is_not_called_a_mistake_and_can_still_win
         assert!(text.contains(&offer.replace(' ', "")) && !text.contains(blame), "{text}");
 
         press(&mut state, "space ↑*2 space 1 t space ↓ space*3 →");
-        assert!(page(&state).is_reached(), "{}", after(&mut state, ""));
+        assert!(page(&state).is_task_solved(), "{}", after(&mut state, ""));
     }
 }
 
@@ -211,7 +211,7 @@ fn undoing_a_kill_selects_that_node_again() {
     let down_after = |keys: &str| {
         let mut state = open("all-or-nothing", "worst-moment");
         press(&mut state, keys);
-        page(&state).runner.facts().down().intersection(page(&state).show.nodes).to_string()
+        page(&state).runner.facts().down().intersection(page(&state).visibility.nodes).to_string()
     };
     for undo in ["u", "←", "R"].thin(3) {
         assert_eq!(down_after(&format!("→ k {undo} → k")), "n1", "{undo}");
@@ -257,7 +257,7 @@ fn a_late_loss_is_blamed_on_the_move_after_which_only_other_keys_could_win() {
     let with_all_keys: Vec<&str> = lines.filter(|line| !line.starts_with("allow =")).collect();
     let lesson = Arc::new(Lesson::parse(with_all_keys.join("\n").as_bytes()).unwrap());
     let mut state = State { reduced_motion: true, ..home(Language::En) };
-    synod::tui::lesson::update::open(&mut state, lesson.clone(), lesson.task("ask-others")).unwrap();
+    synod::tui::lesson::update::open(&mut state, lesson.clone(), lesson.task_index("ask-others")).unwrap();
 
     // A timeout would still let n5 ask other acceptors.
     assert!(!after(&mut state, "→ →").contains(OFFER));
@@ -299,7 +299,7 @@ fn a_lost_task_keeps_its_instructions_and_gives_its_hints_before_the_solution() 
     after(&mut state, "space space");
     for written in page(&state).runner.every_hint() {
         let text = after(&mut state, "H");
-        for part in ["You are the network.", &plain(&written).concat(), OFFER, "R rewind"] {
+        for part in ["You are the network.", &plain_lines(&written).concat(), OFFER, "R rewind"] {
             assert!(text.contains(part), "no {part} in: {text}");
         }
     }
@@ -335,7 +335,7 @@ fn a_detour_that_the_author_did_not_foresee_still_has_a_way() {
 fn the_last_task_of_raft_is_solved_by_the_keys_that_its_text_suggests() {
     let mut state = open("raft-figure-8", "goal");
     after(&mut state, "1 t space*6 2 r t space*10 t space space");
-    assert!(page(&state).is_reached(), "{}", after(&mut state, ""));
+    assert!(page(&state).is_task_solved(), "{}", after(&mut state, ""));
 }
 
 #[test]

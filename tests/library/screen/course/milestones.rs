@@ -31,11 +31,11 @@ fn a_lesson_ends_with_the_progress_and_the_rules_so_far() {
 fn all_rules_of_a_part_fit_on_one_screen() {
     let letters = |text: &str| text.replace(|ch: char| !ch.is_alphanumeric(), "");
     for language in Language::all().thin(2) {
-        for lesson in sample(course::route(), 5) {
+        for lesson in sample(course::course_lessons(), 5) {
             let mut app = ending(&lesson.id, &ids(&[lesson.chapter]), language);
             let seen = screen(&mut app, NARROW);
-            assert_eq!(app.hit_map.text_rows.1, 0, "{seen}");
-            for card in course::route().filter(|card| card.chapter == lesson.chapter) {
+            assert_eq!(app.hit_map.text_rows_shown_and_below.1, 0, "{seen}");
+            for card in course::course_lessons().filter(|card| card.chapter == lesson.chapter) {
                 assert!(
                     letters(&seen).contains(&letters(&rule(card, language.code()))),
                     "{}\n{seen}",
@@ -61,7 +61,7 @@ fn only_the_learners_own_solutions_count_and_they_outlast_the_visit() {
 
     press(&mut app, "esc");
     address::open(&mut app, "kill-a-leader/riddle");
-    while !app.screens.lesson().unwrap().is_last() {
+    while !app.screens.lesson().unwrap().is_last_page() {
         press(&mut app, "pgdn");
     }
     assert_shows(&mut app, "1 puzzle solved");
@@ -77,7 +77,7 @@ fn each_broken_rule_plays_its_story_and_returns() {
         assert!(page.contains("b break this rule"), "{page}");
 
         press(&mut app, "b");
-        assert_eq!(Some(lab(&app).run.story().unwrap().subject.bugs[0].name), bug.as_str());
+        assert_eq!(Some(lab(&app).run.bug_story().unwrap().subject.bugs[0].name), bug.as_str());
         pass_quarters(&mut app, 100);
         assert!(lab(&app).run.facts().step > 0, "{id}");
         assert_shows(&mut app, "esc ");
@@ -90,7 +90,7 @@ fn each_broken_rule_plays_its_story_and_returns() {
 fn a_rule_is_broken_by_touch() {
     let mut app = ending("quorum", &[], Language::Zh);
     tap(&mut app, &["break"]);
-    assert!(lab(&app).run.story().is_some());
+    assert!(lab(&app).run.bug_story().is_some());
     pass_quarters(&mut app, 100);
     tap(&mut app, &["leave"]);
     assert!(panel(&app).items().any(|item| text(item).contains("基础 ○○○●")));

@@ -10,7 +10,7 @@ use crate::teaching::missions::released;
 use std::path::Path;
 use synod::i18n::Language;
 use synod::teaching::lesson::lesson;
-use synod::teaching::lesson::markup::plain;
+use synod::teaching::lesson::markup::plain_lines;
 use synod::teaching::progress::record::Progress;
 use synod::tui::lesson::update;
 
@@ -100,7 +100,7 @@ fn missions_written_for_version_0_7_play_as_before() {
 pub fn home_with_progress(folder: &Path) -> App {
     let mut app = App(home(Language::En));
     (app.size, app.reduced_motion) = (NORMAL, true);
-    app.store = Some(Progress::open(Some(folder)).0);
+    app.progress_store = Some(Progress::open(Some(folder)).0);
     app
 }
 
@@ -150,7 +150,7 @@ fn a_solved_mission_stays_solved_until_its_conclusion_is_read_and_can_then_be_pl
 pub fn reopen(folder: &Path, id: &str, task: &str) -> App {
     let mut app = home_with_progress(folder);
     let lesson = lesson(id).unwrap();
-    update::open(&mut app, lesson.clone(), lesson.task(task)).unwrap();
+    update::open(&mut app, lesson.clone(), lesson.task_index(task)).unwrap();
     press(&mut app, "tab");
     app
 }
@@ -201,7 +201,9 @@ fn assert_takes_only_the_goals_row(app: &mut App, forms: [&str; 2]) {
     let before = lower_rows(app);
 
     let runner = &app.screens.lesson().unwrap().runner;
-    let goals = Vec::from_iter(runner.conditions().iter().map(|(goal, _)| squeezed(&plain(goal).concat())));
+    let goals = Vec::from_iter(
+        runner.conditions_with_status().iter().map(|(goal, _)| squeezed(&plain_lines(goal).concat())),
+    );
     assert!(goals.iter().any(|goal| squeezed(&before[0]).ends_with(goal)), "{before:?}");
     assert!(forms.iter().any(|form| has_words_of(app.catalog().get(form), &before[0])), "{before:?}");
 

@@ -20,7 +20,7 @@ use synod::teaching::lesson::Lesson;
 use synod::tui::app::toolbar::Toolbar;
 use synod::tui::home::missions;
 use synod::tui::lab::Notice;
-use synod::tui::lab::mission::Stage;
+use synod::tui::lab::mission::MissionStage;
 use synod::tui::lesson::update;
 
 mod by_hand;
@@ -52,10 +52,10 @@ fn window(folder: &Path, task: &str) -> App {
 
 fn has_credit(app: &App, task: &str) -> bool {
     let mission = missions().iter().find(|mission| mission.task == task).unwrap();
-    mission.is_solved(app.store.as_ref().unwrap().progress())
+    mission.is_solved(app.progress_store.as_ref().unwrap().progress())
 }
 
-fn stage(app: &App) -> Stage {
+fn stage(app: &App) -> MissionStage {
     lab(app).run.mode.mission().unwrap().stage
 }
 
@@ -79,7 +79,7 @@ fn endings(app: &App) -> usize {
     let runner = &app.screens.lesson().unwrap().runner;
     let goes_back = runner.task().commands().any(|command| command.command.to_string().starts_with("back"));
     runner
-        .conditions()
+        .conditions_with_status()
         .iter()
         .rev()
         .take(1 + usize::from(goes_back))
@@ -99,7 +99,7 @@ fn follow_hints(app: &mut App, place: &str) {
         }
         let Some(offer) = ask(app) else {
             let Some(Notice::GoalHint(hint)) = &lab(app).notice else { panic!("{place}: no hint") };
-            assert_eq!(stage(app), Stage::Open, "{place}: a written hint during a miss");
+            assert_eq!(stage(app), MissionStage::InProgress, "{place}: a written hint during a miss");
             assert!(written.insert(hint.clone()), "{place}: “{hint}” is repeated");
             continue;
         };
@@ -115,8 +115,12 @@ fn follow_hints(app: &mut App, place: &str) {
         press_without_frames(app, "enter");
         until_quiet(app);
 
-        let has_new_ending = endings(app) > endings_before && stage(app) != Stage::Missed;
-        assert!(stage(app) == Stage::Open || has_new_ending, "{place}: a new miss\n{}", screen(app, NORMAL));
+        let has_new_ending = endings(app) > endings_before && stage(app) != MissionStage::GoalMissed;
+        assert!(
+            stage(app) == MissionStage::InProgress || has_new_ending,
+            "{place}: a new miss\n{}",
+            screen(app, NORMAL)
+        );
     }
     assert!(is_solved(app), "{place}: no win\n{}", screen(app, NORMAL));
 
@@ -140,7 +144,7 @@ fn stray_move(app: &App, random: &mut Rng) -> String {
         3..=5 => format!("{node} {}", random.one_of(&["k", "k", "t", "r", "c enter", "c enter"])),
         6 => format!(
             "`:request n{node} {}` enter",
-            random.pick(&used).unwrap_or_else(|| lab(app).run.next_value())
+            random.pick(&used).unwrap_or_else(|| lab(app).run.next_unused_value())
         ),
         7 => random.one_of(&["d", "↓ d", "x enter", "x ↓ enter", "H", "H H H"]).into(),
         _ => random.one_of(&["u", "u", "←", "R", "esc space", REOPEN]).into(),
@@ -302,14 +306,14 @@ fn a_mission_without_a_known_way_keeps_its_written_hints() {
 fn one_undo_takes_back_an_accepted_offer() {
     let mut app = open("mid-write", Language::En);
     press(&mut app, "→ → →");
-    assert_eq!(stage(&app), Stage::Missed);
+    assert_eq!(stage(&app), MissionStage::GoalMissed);
 
     // The last offer reaches an ending, after which `u` would otherwise undo several keys.
-    while stage(&app) != Stage::Ended {
+    while stage(&app) != MissionStage::OneEndingReached {
         let before = lab(&app).run.session().history().cursor();
         ask_for_offer(&mut app);
         press(&mut app, "enter");
-        let has_ended = stage(&app) == Stage::Ended;
+        let has_ended = stage(&app) == MissionStage::OneEndingReached;
 
         press(&mut app, "u");
         assert_eq!(lab(&app).run.session().history().cursor(), before);
@@ -360,7 +364,7 @@ fn enter_waits_for_the_search_and_any_other_input_cancels_the_offer() {
     for keys in ["2", "L L", "? esc", "Z", "f esc", "u"].thin(3) {
         assert_eq!(ask(&mut app), Some(MOVE));
         press(&mut app, keys);
-        assert!(!matches!(lab(&app).notice, Some(Notice::Offer(_))), "{keys}");
+        assert!(!matches!(lab(&app).notice, Some(Notice::HintOffer(_))), "{keys}");
     }
     assert_eq!(ask(&mut app), Some(MOVE));
     click_on_nothing(&mut app);
@@ -373,7 +377,7 @@ fn enter_waits_for_the_search_and_any_other_input_cancels_the_offer() {
 
     assert_shows(&mut app, "d H", "Looking for a way");
     assert_shows(&mut app, "space", "accepts Momo");
-    assert_eq!(app.wake_in(), None);
+    assert_eq!(app.time_to_next_tick(), None);
 }
 
 #[test]
@@ -402,7 +406,7 @@ fn each_written_hint_and_each_offer_counts_once() {
 
     // Making the move oneself keeps the way, and so holds back the next goal's written hint.
     assert_shows(&mut app, "3 k H", "send n4 the request");
-    assert_eq!(app.screens.lesson().unwrap().runner.record().hints["one-down"], 3);
+    assert_eq!(app.screens.lesson().unwrap().runner.progress_record().hints["one-down"], 3);
 }
 
 /// Stands for asking until there is an offer, and accepting it.
@@ -485,7 +489,7 @@ fn a_mission_without_a_conclusion_can_be_tried_again_after_a_played_win() {
     let folder = tempfile::tempdir().unwrap();
     let open_window = || {
         let mut app = home_with_progress(folder.path());
-        update::open(&mut app, lesson.clone(), lesson.task("duel")).unwrap();
+        update::open(&mut app, lesson.clone(), lesson.task_index("duel")).unwrap();
         press(&mut app, "tab");
         app
     };
@@ -496,5 +500,5 @@ fn a_mission_without_a_conclusion_can_be_tried_again_after_a_played_win() {
     press(&mut app, "space space");
 
     let app = open_window();
-    assert_eq!((stage(&app), lab(&app).run.facts().step), (Stage::Open, start));
+    assert_eq!((stage(&app), lab(&app).run.facts().step), (MissionStage::InProgress, start));
 }

@@ -9,7 +9,7 @@ use std::time::Duration;
 use synod::i18n::Language;
 use synod::teaching::lesson::Page;
 use synod::teaching::lesson::format::TaskKind;
-use synod::teaching::lesson::markup::plain;
+use synod::teaching::lesson::markup::plain_lines;
 use synod::tui::home::HomeItem;
 use synod::tui::home::missions;
 
@@ -26,14 +26,14 @@ pub fn solutions(task: &str) -> Vec<String> {
 /// The lab at the start of a mission.
 pub fn open(task: &str, language: Language) -> App {
     let mission = missions().iter().find(|mission| mission.task == task).unwrap();
-    let index = mission.lesson.lesson().task(task).unwrap();
+    let index = mission.lesson.lesson().task_index(task).unwrap();
     let mut app = App(lesson_after(&mission.lesson.id, index, "space", language));
     app.size = NORMAL;
     app
 }
 
 pub fn is_solved(app: &App) -> bool {
-    app.screens.lesson().unwrap().is_reached()
+    app.screens.lesson().unwrap().is_task_solved()
 }
 
 #[track_caller]
@@ -128,7 +128,7 @@ fn playback_pauses_at_a_goal() {
     for _ in 0..100 {
         app.tick(Duration::from_millis(500));
     }
-    assert!(!lab(&app).clock.playing);
+    assert!(!lab(&app).playback.playing);
     assert_shows(&mut app, "", "Goal 1 reached");
 }
 
@@ -148,9 +148,9 @@ fn a_mission_from_the_home_screen_is_marked_as_solved_and_skips_nothing_of_the_c
     assert_shows(&mut app, "enter", "Mission: Stop and restart the writes");
     press(&mut app, &format!("space {} enter space", solutions("stop-writes")[0]));
 
-    assert!(app.is_home() && app.home.is_new());
-    assert_eq!(app.home.open, Some("lab-missions"));
-    let progress = app.store.as_ref().unwrap().progress();
+    assert!(app.is_home() && app.home.is_new_learner());
+    assert_eq!(app.home.open_section_name, Some("lab-missions"));
+    let progress = app.progress_store.as_ref().unwrap().progress();
     assert!(missions()[0].is_solved(progress) && !missions()[1].is_solved(progress));
 }
 
@@ -188,7 +188,7 @@ fn next_caption(app: &mut App) -> String {
             press(app, "space");
         }
     }
-    plain(&app.screens.lesson().unwrap().runner.caption()).join(" ")
+    plain_lines(&app.screens.lesson().unwrap().runner.caption()).join(" ")
 }
 
 #[test]
@@ -253,7 +253,7 @@ fn the_help_lists_the_keys_of_a_mission() {
 
 #[test]
 fn requests_continue_the_story_of_the_lesson() {
-    assert_eq!(lab(&open("duel", Language::En)).run.next_value(), "Kiki");
+    assert_eq!(lab(&open("duel", Language::En)).run.next_unused_value(), "Kiki");
 
     let mut app = open("both-sides", Language::En);
     assert_shows(&mut app, "c", "balance+=20");
@@ -270,15 +270,17 @@ fn the_prompt_says_why_a_request_will_be_rejected() {
 fn assert_selection_is_pending(app: &App) {
     let lab = lab(app);
     assert!(
-        lab.selection.current_event(&lab.run).is_none_or(|event| lab.run.pending_events().contains(&event))
+        lab.selection
+            .selected_or_next_event(&lab.run)
+            .is_none_or(|event| lab.run.pending_events().contains(&event))
     );
 }
 
 #[test]
 fn a_message_selected_in_an_exercise_is_not_selected_in_a_later_mission() {
-    let exercise = synod::teaching::lesson::lesson("paxos-adopt").unwrap().task("ask-others").unwrap();
+    let exercise = synod::teaching::lesson::lesson("paxos-adopt").unwrap().task_index("ask-others").unwrap();
     let mut app = App(lesson_after("paxos-adopt", exercise, "↓ space ↑ space*2", Language::En));
-    assert!(app.screens.lesson().unwrap().message.is_some());
+    assert!(app.screens.lesson().unwrap().selected_message_id.is_some());
 
     for _ in 0..20 {
         if app.screens.lab().is_none() {
@@ -313,7 +315,7 @@ fn the_first_question_after_a_mission_says_that_the_run_is_not_the_learners() {
     for mission in missions().thin(3) {
         let lesson = mission.lesson.lesson();
         let mut seen = String::new();
-        for index in lesson.task(&mission.task).unwrap() + 1..lesson.tasks.len() {
+        for index in lesson.task_index(&mission.task).unwrap() + 1..lesson.tasks.len() {
             let task = &lesson.tasks[index];
             let mut app = App(lesson_after(&mission.lesson.id, index, "", Language::En));
             seen += &screen(&mut app, NORMAL).to_lowercase();

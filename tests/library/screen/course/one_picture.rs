@@ -6,7 +6,7 @@ use crate::screen::driver::press;
 use crate::screen::harness::written_row;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
-use synod::diagram::placement::Form;
+use synod::diagram::placement::Arrangement;
 use synod::i18n::Language;
 use synod::teaching::lesson::runner::Page;
 use synod::teaching::lesson::{Lesson, lesson, library};
@@ -17,7 +17,7 @@ const SIZES: [(u16, u16); 3] = [(80, 24), (100, 30), (120, 36)];
 
 /// A lesson at this page of a task. Questions are skipped, and exercises show their solution.
 fn at(id: &str, task: &str, page: Page) -> State {
-    turned(lesson_after(id, lesson(id).unwrap().task(task).unwrap(), "", Language::En), task, page)
+    turned(lesson_after(id, lesson(id).unwrap().task_index(task).unwrap(), "", Language::En), task, page)
 }
 
 /// A lesson at a task, as if it had been written without `focused` and `hide`.
@@ -28,7 +28,7 @@ pub fn unfocused(id: &str, task: &str) -> State {
     let plain = Lesson::parse(lines.collect::<Vec<_>>().join("\n").as_bytes()).unwrap();
 
     let mut state = State { reduced_motion: true, ..home(Language::En) };
-    synod::tui::lesson::update::open(&mut state, plain.into(), built_in.task(task)).unwrap();
+    synod::tui::lesson::update::open(&mut state, plain.into(), built_in.task_index(task)).unwrap();
     state
 }
 
@@ -45,7 +45,7 @@ fn turned(mut state: State, task: &str, page: Page) -> State {
         if open.page() == Page::Exercise {
             assert!(open.runner.show_solution());
         } else {
-            open.runner.skip().unwrap();
+            open.runner.advance_without_answer().unwrap();
         }
     }
     assert_eq!(open.runner.task().id.get_ref(), task);
@@ -56,7 +56,7 @@ fn turned(mut state: State, task: &str, page: Page) -> State {
 /// The rows of the picture, without the text of the page and with single blanks between words.
 fn picture(state: &mut State, size: (u16, u16)) -> String {
     let rows = screen(state, size);
-    let area = state.screens.lesson().unwrap().cached_layout.as_ref().unwrap().layout.area;
+    let area = state.screens.lesson().unwrap().cached_layout.as_ref().unwrap().layout.diagram_area;
 
     let mut text = String::new();
     for row in &rows[area.row.into()..][..area.rows.into()] {
@@ -103,17 +103,17 @@ fn the_cards_keep_their_style_and_their_columns_throughout_a_lesson() {
         let mut state = lesson_after(&card.id, 0, "", Language::En);
         for size in SIZES {
             let mut places = std::collections::BTreeMap::new();
-            for task in (0..lesson.tasks.len()).filter(|task| lesson.twin_at(*task).is_none()) {
+            for task in (0..lesson.tasks.len()).filter(|task| lesson.twin_of_task(*task).is_none()) {
                 let runner = &mut state.screens.lesson_mut().unwrap().runner;
                 runner.go_to(task);
-                let layout = runner.layouts(size, &synod::tui::lesson::page_items);
+                let layout = runner.page_layout(size, &synod::tui::lesson::page_items);
                 let Some(stage) = layout.diagrams.first().filter(|stage| !stage.card_areas.is_empty()) else {
                     continue;
                 };
 
                 let columns: Vec<u16> =
                     stage.card_areas.iter().map(|(_, card_area)| card_area.column).collect();
-                let place = (stage.form == Form::Ring, columns);
+                let place = (stage.arrangement == Arrangement::Ring, columns);
                 let first = places.entry(stage.card_areas.len()).or_insert(place.clone());
                 assert_eq!(*first, place, "{} {task} at {size:?}", card.id);
             }
@@ -398,7 +398,7 @@ pub fn turn_page(state: &mut State) -> bool {
         return false;
     }
     if open.page() != Page::Exercise || !open.runner.show_solution() {
-        open.runner.skip().unwrap();
+        open.runner.advance_without_answer().unwrap();
     }
     enter_page(open, true);
     true

@@ -12,14 +12,14 @@ use synod::tui::action::UiCommand;
 use synod::tui::app::{State, update};
 
 fn selection(state: &State) -> (NodeId, Option<u64>) {
-    (page(state).node, page(state).selected_message().map(|message| message.id))
+    (page(state).selected_node, page(state).selected_message().map(|message| message.id))
 }
 
 /// Turns pages until this exercise opens. On each, the learner clicks the last node.
 fn turn_to(state: &mut State, exercise: usize) {
     while !(page(state).awaits_action() && page(state).runner.position().task == exercise) {
-        assert!(!page(state).is_last(), "{} has passed task {exercise}", page(state).id());
-        let last = page(state).show.nodes.iter().last().unwrap();
+        assert!(!page(state).is_last_page(), "{} has passed task {exercise}", page(state).id());
+        let last = page(state).visibility.nodes.iter().last().unwrap();
         update::perform(state, UiCommand::SelectNode(last));
         press(state, "pgdn");
     }

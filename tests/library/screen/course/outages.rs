@@ -18,28 +18,28 @@ fn every_stored_answer_keeps_its_meaning_on_the_screen_and_in_plain_mode() {
     for (number, (name, record)) in stored.iter().enumerate() {
         let (id, _) = name.split_once('/').unwrap();
         let outage = lesson(id).unwrap();
-        let task = outage.task(record.answers.keys().next().unwrap()).unwrap();
+        let task = outage.task_index(record.answers.keys().next().unwrap()).unwrap();
 
         // A new answer also says that it was no guess.
         let mut answers = record.answers.clone();
-        answers.values_mut().for_each(|answer| answer.guess = Some(false));
+        answers.values_mut().for_each(|answer| answer.was_unscored_guess = Some(false));
 
         let mut plain = Runner::new(outage, Language::En).unwrap();
         plain.go_to(task);
-        let answer = plain.options().remove(number % 2);
+        let answer = plain.answer_options().remove(number % 2);
         plain.choose(number % 2);
         plain.advance().unwrap();
-        assert_eq!(plain.record().answers, answers, "{id}");
+        assert_eq!(plain.progress_record().answers, answers, "{id}");
 
         let mut state = lesson_after(id, task, "", Language::En);
         let runner = &state.screens.lesson().unwrap().runner;
-        let options = runner.options();
+        let options = runner.answer_options();
         let right = runner.playthrough().played_tasks[task].correct_option(runner.task());
         right_is_last += usize::from(right == Some(options.len() - 1));
 
         let place = options.iter().position(|option| *option == answer).unwrap();
         press(&mut state, &format!("{} space", place + 1));
-        assert_eq!(state.store.as_ref().unwrap().progress().lessons[name].answers, answers, "{id}");
+        assert_eq!(state.progress_store.as_ref().unwrap().progress().lessons[name].answers, answers, "{id}");
     }
     assert!((stored.len() / 3..=stored.len() / 2).contains(&right_is_last), "{right_is_last}");
 }

@@ -26,7 +26,7 @@ fn a_lesson_ends_with_the_run_of_the_learner() {
     let mut state = lesson_after("golf-two-leaders", lesson.tasks.len() - 1, "", Language::En);
     let story = state.screens.lesson_mut().unwrap();
     for line in lesson.tasks.last().unwrap().commands() {
-        story.runner.act(&line.command.to_string(), &mut |_| {}).unwrap();
+        story.runner.run_command(&line.command.to_string(), &mut |_| {}).unwrap();
     }
     let own = story.runner.learner_run().unwrap().facts().time;
     while story.page() != Page::End {
@@ -81,7 +81,7 @@ fn the_ballots_of_two_proposers_have_two_colors() {
     for card in library().iter().filter(|card| card.chapter == "paxos") {
         let mut state = lesson_after(&card.id, 0, "", Language::En);
         let runner = &mut state.screens.lesson_mut().unwrap().runner;
-        for task in 0..runner.position().tasks {
+        for task in 0..runner.position().task_count {
             runner.go_to(task);
             for picture in runner.diagrams().iter().flatten() {
                 let ballots = ballots(picture);
@@ -105,7 +105,7 @@ fn ballots(picture: &Diagram) -> BTreeMap<String, u64> {
         |text: &str| text.contains(".n") && text.starts_with(|letter: char| letter.is_ascii_digit());
     let promised =
         picture.cards.iter().flat_map(|card| card.lines.iter().map(|line| (line.value.clone(), card.hue)));
-    let cells = picture.cards.iter().flat_map(|card| &card.row);
+    let cells = picture.cards.iter().flat_map(|card| &card.table_row);
     let accepted =
         cells.map(|cell| (cell.text.split([':', ' ']).next().unwrap_or_default().into(), cell.hue));
     promised.chain(accepted).filter(|(text, hue)| *hue > 0 && is_ballot(text)).collect()

@@ -42,7 +42,7 @@ fn assert_has(seen: &str, present: &[&str], absent: &[&str]) {
 #[test]
 fn bands_and_twins_match_their_snapshots() {
     for language in Language::all() {
-        let task = lesson("paxos-adopt").unwrap().task("two-reports").unwrap();
+        let task = lesson("paxos-adopt").unwrap().task_index("two-reports").unwrap();
         let bands = screen(&mut lesson_after("paxos-adopt", task, "", language), NORMAL);
         assert_text_snapshot(&format!("lesson-bands-80x24-{}", language.code()), &bands.join("\n"));
 
@@ -205,7 +205,7 @@ fn the_trail_words_the_commands_of_an_operator() {
 
 #[test]
 fn a_follower_of_its_own_leader_is_not_called_removed() {
-    let task = lesson("last-resort").unwrap().task("return").unwrap();
+    let task = lesson("last-resort").unwrap().task_index("return").unwrap();
     let mut state = lesson_after("last-resort", task, "", Language::En);
     while state.screens.lesson().unwrap().runner.position().task == task {
         assert_has(&screen(&mut state, NORMAL).join("\n"), &[], &["n1 removed", "n2 removed"]);
@@ -271,11 +271,11 @@ fn a_touch_screen_colors_a_name_only_if_it_means_one_card() {
 
 #[test]
 fn the_timers_of_compared_runs_have_one_scale() {
-    let task = lesson("raft-split-vote").unwrap().task("thousand").unwrap();
+    let task = lesson("raft-split-vote").unwrap().task_index("thousand").unwrap();
     let state = lesson_after("raft-split-vote", task, "", Language::En);
     let page = state.screens.lesson().unwrap();
 
-    let [left, right] = [&page.overview, &page.twin_overview].map(|overview| {
+    let [left, right] = [&page.board_state, &page.twin_board_state].map(|overview| {
         let cells = overview.table.columns.iter().flat_map(|column| &column.cells);
         cells.filter_map(|cell| cell.timer_progress).map(|(_, total_ms)| total_ms).collect::<Vec<_>>()
     });
@@ -287,7 +287,7 @@ fn the_timers_of_compared_runs_have_one_scale() {
 fn a_mystery_opens_no_lab_with_the_moves_that_its_exercise_asks_for() {
     for letter in ('a'..='f').thin(3) {
         let id = format!("mystery-{letter}");
-        let failure = lesson(&id).unwrap().task("failure").unwrap();
+        let failure = lesson(&id).unwrap().task_index("failure").unwrap();
         assert!(lesson_after(&id, failure, "tab", Language::En).screens.lab().is_none(), "{id}");
         assert!(lesson_after(&id, failure + 1, "tab", Language::En).screens.lab().is_some(), "{id}");
     }

@@ -11,7 +11,7 @@ use synod::i18n::Language;
 use synod::teaching::lesson::format::TaskKind;
 use synod::teaching::lesson::library;
 use synod::teaching::lesson::library::LessonCard;
-use synod::teaching::lesson::markup::plain;
+use synod::teaching::lesson::markup::plain_lines;
 use synod::teaching::lesson::runner::Page;
 use synod::teaching::lesson::sheet::{SheetItem, TextRole};
 use synod::tui::app::State;
@@ -55,19 +55,19 @@ fn required_texts(story: &LessonScreen) -> Vec<String> {
     let has_verdict =
         task.kind == TaskKind::Predict && story.page() == Page::Animation(task.beats.len().saturating_sub(1));
     if !caption.is_empty() && !has_verdict {
-        return vec![plain(&caption).join(" ")];
+        return vec![plain_lines(&caption).join(" ")];
     }
 
-    let mut items = story.items(story.runner.language.catalog());
+    let mut items = story.items_below_diagram(story.runner.language.catalog());
     items.push(SheetItem::new(TextRole::Explanation, caption));
     let has_begun = story.has_acted() || items.iter().any(|item| item.role == TextRole::Hint);
-    if has_begun && !story.runner.conditions().is_empty() && !story.awaits_mission() {
-        items.retain(|item| !matches!(item.role, TextRole::Condition(_)));
+    if has_begun && !story.runner.conditions_with_status().is_empty() && !story.awaits_mission() {
+        items.retain(|item| !matches!(item.role, TextRole::Condition { .. }));
     }
     items
         .iter()
         .filter(|item| item.role != TextRole::OtherOption)
-        .map(|item| plain(&item.blocks).join(" "))
+        .map(|item| plain_lines(&item.blocks).join(" "))
         .collect()
 }
 
@@ -90,15 +90,15 @@ impl Reading {
         let story = self.state.screens.lesson_mut().unwrap();
         story.runner.language = language;
         story.cached_layout = self.placed.get(&key).cloned();
-        story.scroll = 0;
+        story.text_page = 0;
 
         let mut buffer = render(&mut self.state);
         let placed = self.state.screens.lesson().unwrap().cached_layout.clone().unwrap();
-        let mut all = seen(&buffer, placed.layout.text);
-        while self.state.hit_map.text_rows.1 > 0 {
+        let mut all = seen(&buffer, placed.layout.text_area);
+        while self.state.hit_map.text_rows_shown_and_below.1 > 0 {
             press_without_frames(&mut self.state, "space");
             buffer = render(&mut self.state);
-            all += &seen(&buffer, placed.layout.text);
+            all += &seen(&buffer, placed.layout.text_area);
         }
 
         let story = self.state.screens.lesson().unwrap();
@@ -140,15 +140,15 @@ impl Reading {
     /// A hands-on task: without a hint, with each hint, when solved, and with its solution.
     fn act(&mut self, task: usize) {
         self.look();
-        while self.state.screens.lesson().unwrap().runner.has_hint() {
-            self.state.screens.lesson_mut().unwrap().runner.hint();
+        while self.state.screens.lesson().unwrap().runner.has_unshown_hint() {
+            self.state.screens.lesson_mut().unwrap().runner.show_next_hint();
             self.look();
         }
         let lesson = self.state.screens.lesson().unwrap().runner.lesson().clone();
         for line in lesson.tasks[task].commands() {
             let story = self.state.screens.lesson_mut().unwrap();
-            if !story.is_reached() {
-                story.runner.act(&line.command.to_string(), &mut |_| {}).unwrap();
+            if !story.is_task_solved() {
+                story.runner.run_command(&line.command.to_string(), &mut |_| {}).unwrap();
                 lesson::update::refresh(story);
             }
         }
@@ -170,7 +170,7 @@ fn read(card: &LessonCard) -> Vec<String> {
             let story = reading.state.screens.lesson_mut().unwrap();
             story.runner.go_to(task);
             lesson::update::enter_page(story, true);
-            if of.kind == TaskKind::Act {
+            if of.kind == TaskKind::Exercise {
                 reading.act(task);
                 continue;
             }

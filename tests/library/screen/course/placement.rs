@@ -25,7 +25,7 @@ fn take_test(seed: u64, mut is_right: impl FnMut(usize, usize) -> bool) -> State
             break;
         }
 
-        let question = practice(&mut state).case();
+        let question = practice(&mut state).current_question();
         let count = question.answers().count();
         let answer = (question.correct_index() + usize::from(!is_right(number, count))) % count;
         update::perform(&mut state, synod::tui::action::UiCommand::SelectIndex(answer));
@@ -39,13 +39,13 @@ fn take_test(seed: u64, mut is_right: impl FnMut(usize, usize) -> bool) -> State
 }
 
 fn skipped(state: &State) -> Vec<&'static str> {
-    let statuses = state.store.as_ref().unwrap().progress().statuses();
+    let statuses = state.progress_store.as_ref().unwrap().progress().statuses();
     let known = library().iter().zip(statuses).filter(|(_, status)| *status == LessonStatus::Known);
     known.map(|(card, _)| card.id.as_str()).collect()
 }
 
 fn route() -> Vec<&'static str> {
-    synod::teaching::lesson::course::route().map(|card| card.id.as_str()).collect()
+    synod::teaching::lesson::course::course_lessons().map(|card| card.id.as_str()).collect()
 }
 
 #[test]

@@ -9,7 +9,7 @@ use synod::teaching::lesson::format::TaskKind;
 use synod::teaching::lesson::{course, library};
 use synod::teaching::progress::record::Progress;
 use synod::tui::app::{State, address};
-use synod::tui::home::{CLOSING, Home, navigation};
+use synod::tui::home::{CLOSING_PAGE, Home, navigation};
 use synod::tui::lesson;
 
 const SEQUEL: &str = "paxos-stable-leader";
@@ -18,7 +18,7 @@ const SEQUEL: &str = "paxos-stable-leader";
 pub fn after(finished: &[&str], language: Language) -> State {
     let mut state = State { reduced_motion: true, size: NORMAL, ..home(language) };
     for id in finished {
-        state.store.as_mut().unwrap().change(id, |record| record.finished = true);
+        state.progress_store.as_mut().unwrap().update_lesson(id, |record| record.finished = true);
     }
     navigation::show_home(&mut state);
     state.notice = None;
@@ -26,7 +26,10 @@ pub fn after(finished: &[&str], language: Language) -> State {
 }
 
 pub fn ids(parts: &[&str]) -> Vec<&'static str> {
-    course::route().filter(|card| parts.contains(&card.chapter)).map(|card| card.id.as_str()).collect()
+    course::course_lessons()
+        .filter(|card| parts.contains(&card.chapter))
+        .map(|card| card.id.as_str())
+        .collect()
 }
 
 fn course_and_sequel() -> Vec<&'static str> {
@@ -44,9 +47,9 @@ fn open_lesson(state: &State) -> Option<String> {
 pub fn skip_to_end(state: &mut State) {
     let lesson = state.screens.lesson_mut().unwrap();
     lesson.runner.go_to(usize::MAX);
-    while !lesson.is_last() {
+    while !lesson.is_last_page() {
         lesson.runner.show_solution();
-        lesson.runner.skip().unwrap();
+        lesson.runner.advance_without_answer().unwrap();
     }
     lesson::update::enter_page(lesson, true);
     lesson::update::save_progress(state);
@@ -82,7 +85,7 @@ fn the_course_leads_through_both_parts_in_either_order_and_ends() {
 #[test]
 fn the_home_screen_shows_the_position_and_offers_the_choice() {
     let mut state = after(&ids(&["agree"]), Language::En);
-    let left: u32 = course::route().skip(4).map(|card| card.minutes).sum();
+    let left: u32 = course::course_lessons().skip(4).map(|card| card.minutes).sum();
     let seen = text(&mut state);
     assert!(seen.contains(&format!("lesson 5 of 14, {left} minutes left")), "{seen}");
     press(&mut state, "enter");
@@ -100,11 +103,11 @@ fn a_part_that_was_begun_is_continued() {
 
 #[test]
 fn the_finished_course_leads_to_its_sequel_and_is_complete_without_it() {
-    for page in [None, Some(CLOSING)] {
+    for page in [None, Some(CLOSING_PAGE)] {
         let mut state = after(&ids(&["agree", "raft", "paxos"]), Language::En);
-        assert_eq!(state.store.as_ref().unwrap().progress().next().unwrap().id, SEQUEL);
+        assert_eq!(state.progress_store.as_ref().unwrap().progress().next_lesson().unwrap().id, SEQUEL);
 
-        state.home.open = page;
+        state.home.open_section_name = page;
         assert!(text(&mut state).contains("The course is complete: "));
         press(&mut state, "enter");
         assert_eq!(open_lesson(&state).as_deref(), Some(SEQUEL));
@@ -118,7 +121,7 @@ fn the_closing_page_fits_and_leads_to_the_optional_chapters() {
         press(&mut state, "enter");
         let seen = text(&mut state);
         let heading = |line: &str| line.split_whitespace().eq(["Raft", "Paxos"]);
-        assert!(seen.lines().any(heading) && state.hit_map.text_rows.1 == 0, "{seen}");
+        assert!(seen.lines().any(heading) && state.hit_map.text_rows_shown_and_below.1 == 0, "{seen}");
         press(&mut state, "↓*4 enter");
         let seen = text(&mut state);
         let optional = if language == Language::En { "Optional: " } else { "选学：" };
@@ -179,10 +182,10 @@ fn a_card_with_only_a_balance_names_it() {
 /// The page after the part on Paxos, with a wrong answer to each of its questions and guesses.
 fn score_page(language: Language) -> State {
     let mut state = after(&ids(&["paxos"]), language);
-    let store = state.store.as_mut().unwrap();
-    for card in course::route().filter(|card| card.chapter == "paxos") {
+    let store = state.progress_store.as_mut().unwrap();
+    for card in course::course_lessons().filter(|card| card.chapter == "paxos") {
         for task in card.lesson().tasks.iter().filter(|task| task.kind == TaskKind::Predict) {
-            store.change(&card.id, |record| record.answer(task.id.get_ref(), "wrong", false));
+            store.update_lesson(&card.id, |record| record.set_answer(task.id.get_ref(), "wrong", false));
         }
     }
 
@@ -221,7 +224,7 @@ fn missed_questions_are_asked_again_until_they_are_corrected() {
     answer(&mut state, true);
     let seen = text(&mut state);
     assert!(seen.contains("correct, 5 corrected") && !seen.contains("Retry"), "{seen}");
-    let progress = state.store.as_ref().unwrap().progress();
+    let progress = state.progress_store.as_ref().unwrap().progress();
     assert_eq!(super::wrong_answer_count(progress), questions + guesses, "first answers stay");
     assert_eq!(progress.latest, None, "the place in the course stays");
 }
@@ -245,9 +248,9 @@ fn a_score_locks_nothing_and_works_by_touch() {
 #[test]
 fn the_course_is_called_complete_with_its_score_in_which_removed_questions_count() {
     let mut state = after(&course_and_sequel(), Language::En);
-    state.store.as_mut().unwrap().change("quorum", |record| {
-        record.answer("last-three", "a", true);
-        record.answer("rooms", "a", false);
+    state.progress_store.as_mut().unwrap().update_lesson("quorum", |record| {
+        record.set_answer("last-three", "a", true);
+        record.set_answer("rooms", "a", false);
     });
     navigation::show_home(&mut state);
 
@@ -259,7 +262,7 @@ fn the_course_is_called_complete_with_its_score_in_which_removed_questions_count
             seen.contains("questions not answered, 8 missions not solved, 1 guess not scored."),
             "{seen}"
         );
-        assert_eq!(state.hit_map.text_rows.1, 0, "more than fits: {seen}");
+        assert_eq!(state.hit_map.text_rows_shown_and_below.1, 0, "more than fits: {seen}");
     }
 }
 
@@ -271,7 +274,7 @@ fn a_card_knows_the_tasks_of_its_lesson() {
         progress.lessons.entry(card.id.clone()).or_default().task =
             tasks.last().map(|task| task.id.get_ref().clone());
 
-        let (_, index, count) = Home::of(&progress, 0).next.unwrap();
+        let (_, index, count) = Home::of(&progress, 0).next_lesson_and_task.unwrap();
         assert_eq!((index + 1, count), (tasks.len(), tasks.len()), "{}", card.id);
     }
 }

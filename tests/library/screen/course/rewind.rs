@@ -7,14 +7,14 @@ use synod::teaching::lesson::lesson;
 use synod::tui::app::State;
 
 fn exercise(keys: &str) -> State {
-    let task = lesson("kill-a-leader").unwrap().task("successor").unwrap();
+    let task = lesson("kill-a-leader").unwrap().task_index("successor").unwrap();
     lesson_after("kill-a-leader", task, keys, Language::En)
 }
 
 fn position(state: &State) -> (u64, usize, bool) {
     let screen = state.screens.lesson().unwrap();
     let facts = screen.runner.facts();
-    (facts.step, facts.down().len(), screen.is_reached())
+    (facts.step, facts.down().len(), screen.is_task_solved())
 }
 
 #[test]
@@ -38,5 +38,5 @@ fn a_solved_exercise_is_solved_again_and_the_footer_names_the_key() {
     assert!(footer.contains("u undo"), "{footer}");
 
     press(&mut state, "u");
-    assert!(state.screens.lesson().unwrap().is_reached());
+    assert!(state.screens.lesson().unwrap().is_task_solved());
 }

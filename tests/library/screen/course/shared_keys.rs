@@ -14,9 +14,9 @@ use synod::teaching::lesson::format::TaskKind;
 use synod::teaching::lesson::library::LessonCard;
 use synod::teaching::lesson::markup::PlaceholderContent;
 use synod::teaching::lesson::{Page, course, library};
-use synod::tui::app::{Flow, State};
+use synod::tui::app::{LoopRequest, State};
 use synod::tui::home::missions;
-use synod::tui::lab::keys::{self, DIGITS};
+use synod::tui::lab::keys::{self, DIGITS_LABEL};
 
 /// An exercise in which n3 leads, and n5 is to succeed it.
 fn election(keys: &str) -> State {
@@ -32,7 +32,7 @@ const SOLUTION: &str = "3 k 5 t → →";
 pub fn exercises(card: &LessonCard) -> Vec<usize> {
     let lesson = card.lesson();
     let is_exercise =
-        |index: &usize| lesson.tasks[*index].kind == TaskKind::Act && !lesson.is_mission(*index);
+        |index: &usize| lesson.tasks[*index].kind == TaskKind::Exercise && !lesson.is_mission(*index);
     (0..lesson.tasks.len()).filter(is_exercise).collect()
 }
 
@@ -42,12 +42,13 @@ fn assert_no_key_is_ignored(fresh: impl Fn() -> State) {
     for (key, label) in keys::all() {
         let mut state = State { size: NORMAL, ..fresh() };
         let before = render(&mut state);
-        let selected = state.screens.lab().map_or(page(&state).node, |lab| lab.selection.node);
-        let key = if label == DIGITS && selected.number() == 1 { KeyCode::Char('2').into() } else { key };
+        let selected = state.screens.lab().map_or(page(&state).selected_node, |lab| lab.selection.node);
+        let key =
+            if label == DIGITS_LABEL && selected.number() == 1 { KeyCode::Char('2').into() } else { key };
 
         send(&mut state, Input::Key(key));
         let is_unknown = state.notice.as_ref().is_some_and(|notice| notice.key == "notice.unknown-key");
-        if is_unknown || (render(&mut state) == before && !matches!(state.flow, Flow::Quit)) {
+        if is_unknown || (render(&mut state) == before && !matches!(state.loop_request, LoopRequest::Quit)) {
             ignored.push(label);
         }
     }
@@ -57,7 +58,7 @@ fn assert_no_key_is_ignored(fresh: impl Fn() -> State) {
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn no_key_of_the_lab_is_ignored_at_the_start_of_an_exercise() {
-    in_parallel(sample(course::route(), 14), |card| {
+    in_parallel(sample(course::course_lessons(), 14), |card| {
         for index in exercises(card) {
             assert_no_key_is_ignored(|| lesson_after(&card.id, index, "", Language::En));
         }
@@ -76,7 +77,7 @@ fn no_key_of_the_lab_is_ignored_later_in_an_exercise() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn no_key_of_the_lab_is_ignored_in_a_mission_or_on_its_page() {
     in_parallel(sample(missions(), 8), |mission| {
-        let index = mission.lesson.lesson().task(&mission.task).unwrap();
+        let index = mission.lesson.lesson().task_index(&mission.task).unwrap();
         for keys in ["", "space"] {
             assert_no_key_is_ignored(|| lesson_after(&mission.lesson.id, index, keys, Language::Zh));
         }
@@ -186,7 +187,7 @@ fn space_continues_after_solved_everywhere() {
 
 #[test]
 fn no_exercise_explains_a_key_that_the_first_part_has_introduced() {
-    let first_part = course::route().next().unwrap().chapter;
+    let first_part = course::course_lessons().next().unwrap().chapter;
     let mut known = BTreeSet::new();
     for card in library() {
         let lesson = card.lesson();
@@ -194,7 +195,11 @@ fn no_exercise_explains_a_key_that_the_first_part_has_introduced() {
             let gaps = task.text.all().flat_map(|(_, prose)| &prose.text.placeholders);
             let named: BTreeSet<String> = gaps
                 .filter_map(|gap| {
-                    if let PlaceholderContent::Key(name) = &gap.content { Some(name.clone()) } else { None }
+                    if let PlaceholderContent::ActionKey(name) = &gap.content {
+                        Some(name.clone())
+                    } else {
+                        None
+                    }
                 })
                 .collect();
 

@@ -9,7 +9,7 @@ use ratatui::buffer::Buffer;
 use synod::diagram::Diagram;
 use synod::diagram::areas::Area;
 use synod::diagram::contents::Card;
-use synod::diagram::placement::Form;
+use synod::diagram::placement::Arrangement;
 use synod::i18n::{Language, MessageCatalog};
 use synod::model::overview::NodeTable;
 use synod::model::overview::StateColumn;
@@ -93,7 +93,7 @@ fn missing_in(text: &str, parts: Vec<Forms>) -> Vec<String> {
 fn missing_parts(screen: &LessonScreen, buffer: &Buffer) -> Vec<String> {
     let catalog = screen.runner.language.catalog();
     let layout = &screen.cached_layout.as_ref().unwrap().layout;
-    let picture = lines(buffer, layout.area).concat();
+    let picture = lines(buffer, layout.diagram_area).concat();
     // A chart or a picture of shards takes the place of the nodes.
     if !screen.diagram.distributions.is_empty()
         || picture
@@ -102,15 +102,18 @@ fn missing_parts(screen: &LessonScreen, buffer: &Buffer) -> Vec<String> {
         return Vec::new();
     }
 
-    let mut runs = vec![(&screen.diagram, &screen.overview)];
-    runs.extend(screen.twin_diagram.iter().map(|twin| (twin, &screen.twin_overview)));
+    let mut runs = vec![(&screen.diagram, &screen.board_state)];
+    runs.extend(screen.twin_diagram.iter().map(|twin| (twin, &screen.twin_board_state)));
 
     let mut missing = Vec::new();
     for ((diagram, overview), stage) in runs.into_iter().zip(&layout.diagrams) {
-        let whole = lines(buffer, Area { row: layout.area.row, rows: layout.area.rows, ..stage.area });
+        let whole = lines(
+            buffer,
+            Area { row: layout.diagram_area.row, rows: layout.diagram_area.rows, ..stage.area },
+        );
         missing.extend(missing_in(&whole.concat(), shared_parts(diagram, &overview.table, catalog)));
 
-        let below_network = &whole[usize::from(stage.area.row + stage.area.rows - layout.area.row)..];
+        let below_network = &whole[usize::from(stage.area.row + stage.area.rows - layout.diagram_area.row)..];
         for card in &diagram.cards {
             let card_area = stage.card_areas.iter().find(|(node, _)| *node == card.id);
             let mut text =
@@ -142,13 +145,13 @@ fn missing_parts(screen: &LessonScreen, buffer: &Buffer) -> Vec<String> {
 /// The parts that the text of the page names and the picture lacks. `synod check` covers columns and timers.
 fn missing_named_parts(screen: &LessonScreen, buffer: &Buffer) -> Vec<String> {
     let layout = &screen.cached_layout.as_ref().unwrap().layout;
-    let picture = lines(buffer, layout.area);
-    let text = lines(buffer, layout.text).concat().to_lowercase();
+    let picture = lines(buffer, layout.diagram_area);
+    let text = lines(buffer, layout.text_area).concat().to_lowercase();
 
     let has = |marks: &[char]| picture.iter().any(|row| row.contains(marks));
     let parts = [
         (["topline", "最上面一行"], picture.first().is_some_and(|row| row.contains('▸'))),
-        (["thetable", "表格"], layout.diagrams.iter().any(|stage| stage.form == Form::Rows)),
+        (["thetable", "表格"], layout.diagrams.iter().any(|stage| stage.arrangement == Arrangement::Rows)),
         (["clientrow", "“客户端”"], false),
         (["thearrows", "箭头"], has(&['●'])),
         (["checkmark", "对勾"], has(&['✓'])),
@@ -176,7 +179,7 @@ fn faults_of(id: &str, size: (u16, u16)) -> Vec<String> {
                     rows(&buffer).join("\n")
                 ));
             }
-            if state.hit_map.text_rows.1 > 0 {
+            if state.hit_map.text_rows_shown_and_below.1 > 0 {
                 press_without_frames(&mut state, "space");
             } else if !turn_page(&mut state) {
                 break;

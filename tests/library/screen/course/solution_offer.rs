@@ -30,15 +30,17 @@ fn ask_for_every_hint(state: &mut State) -> String {
 fn in_every_exercise_and_mission_only_enter_plays_the_solution() {
     in_parallel(sample(library(), 8), |card| {
         let lesson = card.lesson();
-        for (index, task) in lesson.tasks.iter().enumerate().filter(|(_, task)| task.kind == TaskKind::Act) {
+        for (index, task) in
+            lesson.tasks.iter().enumerate().filter(|(_, task)| task.kind == TaskKind::Exercise)
+        {
             // At the start, under way, and after a win.
             let played_lines: &[usize] = if lesson.is_mission(index) { &[0] } else { &[0, 1, usize::MAX] };
             for &count in played_lines {
                 let mut state = lesson_after(&card.id, index, "", Language::En);
                 let screen = state.screens.lesson_mut().unwrap();
                 for command in task.commands().take(count) {
-                    if !screen.is_reached() {
-                        screen.runner.act(&command.command.to_string(), &mut |_| {}).unwrap();
+                    if !screen.is_task_solved() {
+                        screen.runner.run_command(&command.command.to_string(), &mut |_| {}).unwrap();
                     }
                 }
                 refresh(screen);

@@ -30,7 +30,7 @@ fn a_page_has_the_cause_of_what_it_shows() {
 fn an_optional_lesson_and_an_outage_end_by_saying_that_they_are_complete() {
     for place in ["mystery-c/name-it", "redpanda-2606/page-d"] {
         let mut app = visit(place, "1", Language::En);
-        while !app.screens.lesson().unwrap().is_last() {
+        while !app.screens.lesson().unwrap().is_last_page() {
             press(&mut app, "space");
         }
         assert_shows(&mut app, "✓ Lesson complete");

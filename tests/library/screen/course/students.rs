@@ -78,7 +78,7 @@ impl Homework {
     }
 
     fn mission_index(&self) -> usize {
-        self.lesson.task(self.mission).unwrap()
+        self.lesson.task_index(self.mission).unwrap()
     }
 }
 
@@ -217,14 +217,14 @@ impl Student {
             (_, 0) if way != Way::MissionLink => Deed::Leave,
             (_, 1) if is_on_screen && way != Way::MissionLink => Deed::Skip,
             (TaskKind::Predict, _) => Deed::Answer(rng.below(homework.lesson.tasks[task].options.len())),
-            (TaskKind::Act, choice @ (2 | 3)) if id == homework.mission && is_on_screen => {
+            (TaskKind::Exercise, choice @ (2 | 3)) if id == homework.mission && is_on_screen => {
                 Deed::PlayedWin { turns_page: choice == 2 }
             }
-            (TaskKind::Act, _) if id == homework.mission => {
+            (TaskKind::Exercise, _) if id == homework.mission => {
                 let goals = (1 + rng.below(homework.goals.len() + 1)).min(homework.goals.len());
                 Deed::Goals((0..goals).map(|_| rng.below(2) == 0).collect())
             }
-            (TaskKind::Act, _) => {
+            (TaskKind::Exercise, _) => {
                 let crashes = if id == "stop" { &[3][..] } else { rng.one_of(&[&[2][..], &[3, 2]]) };
                 let hints = if notebook.exercises.contains(id) { 0 } else { rng.below(3) };
                 Deed::Exercise { hints, crashes }
@@ -268,7 +268,7 @@ impl Student {
         if way == Way::Screen {
             update::open(&mut app, homework.lesson.clone(), None).unwrap();
         } else if homework.name == OWN_FILE {
-            address::open_link(&mut app, homework.lesson.file.text().as_bytes(), place).unwrap();
+            address::open_lesson_link(&mut app, homework.lesson.file.text().as_bytes(), place).unwrap();
         } else {
             address::open(&mut app, format!("{}/{place}", homework.name).trim_end_matches('/'));
         }
@@ -356,7 +356,7 @@ fn press_keys(app: &mut App, homework: &Homework, deed: &Deed) -> usize {
                 ask_for_hint(app);
                 hints += 1;
                 assert!(hints < MAX_KEYS, "the hints do not win");
-                if matches!(lab(app).notice, Some(Notice::Offer(_))) {
+                if matches!(lab(app).notice, Some(Notice::HintOffer(_))) {
                     press_without_frames(app, "enter");
                 }
             }
@@ -376,5 +376,5 @@ fn ask_for_hint(app: &mut App) {
 }
 
 fn is_won(app: &App) -> bool {
-    app.screens.lesson().unwrap().is_reached()
+    app.screens.lesson().unwrap().is_task_solved()
 }

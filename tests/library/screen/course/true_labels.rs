@@ -71,7 +71,7 @@ fn is_shown(text: &UiText, app: &State, screen: &str) -> bool {
 fn replies<'a>(app: &'a State, screen: &str) -> Vec<(Ballot, NodeId, &'a Tile)> {
     let table = match (app.screens.lab(), app.screens.lesson()) {
         (Some(lab), _) => &lab.run.cache().overview.table,
-        (None, Some(page)) => &page.overview.table,
+        (None, Some(page)) => &page.board_state.table,
         (None, None) => return Vec::new(),
     };
 
@@ -173,13 +173,14 @@ fn ignored_report(app: &State, screen: &str) -> Option<String> {
 /// The request that the label above a node stands for.
 fn labeled_request<'a>(node: NodeId, app: &State, facts: &'a Facts) -> Option<&'a Request> {
     if let Some(lab) = app.screens.lab() {
-        let (number, _) = lab.client_at(node, app.catalog())?;
+        let (number, _) = lab.client_status_at(node, app.catalog())?;
         return facts.clients.get(number - 1);
     }
     let label = app.screens.lesson()?.diagram.clients.iter().find(|client| client.node == node)?;
     let mut requests = facts.clients.newest_first().map(|(_, request)| request);
-    requests
-        .find(|request| request.node == node && show::request(request, NodeNames::STANDARD) == label.command)
+    requests.find(|request| {
+        request.node == node && show::describe_request(request, NodeNames::STANDARD) == label.command
+    })
 }
 
 fn outdated_client(app: &State, screen: &str) -> Option<String> {
@@ -272,7 +273,7 @@ fn faults(app: &mut App) -> Vec<String> {
 pub fn visit(place: &str, keys: &str, language: Language) -> App {
     let (id, task) = place.split_once('/').map_or((place, None), |(id, task)| (id, Some(task)));
     let lesson = lesson(id).unwrap();
-    let task = task.map_or(0, |task| lesson.task(task).unwrap());
+    let task = task.map_or(0, |task| lesson.task_index(task).unwrap());
 
     let mut app = App(State { reduced_motion: true, size: NARROW, ..home(language) });
     open(&mut app, lesson, Some(task)).unwrap();

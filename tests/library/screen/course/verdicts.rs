@@ -7,7 +7,7 @@ use crate::screen::course::one_picture::turn_page;
 use crate::screen::driver::press;
 use crate::screen::harness::{App, NARROW, assert_shows, render, screen};
 use synod::i18n::Language;
-use synod::teaching::lesson::markup::plain;
+use synod::teaching::lesson::markup::plain_lines;
 use synod::teaching::lesson::{Page, course, library};
 use synod::tui::lesson::LessonScreen;
 
@@ -36,13 +36,13 @@ fn answer(app: &mut App, option: usize) {
 fn every_verdict_shares_the_screen_with_the_outcome() {
     let letters = |text: &str| text.replace(|ch: char| !ch.is_alphanumeric(), "");
     for (language, label) in [(Language::En, "Your answer"), (Language::Zh, "你")] {
-        for card in course::route() {
+        for card in course::course_lessons() {
             for task in &card.lesson().tasks {
                 for option in sample(0..task.options.len(), 3) {
                     let mut app = open(&format!("{}/{}", card.id, task.id.get_ref()), language);
                     answer(&mut app, option);
                     let seen = screen(&mut app, NARROW);
-                    let caption = plain(&page(&app).runner.caption()).concat();
+                    let caption = plain_lines(&page(&app).runner.caption()).concat();
                     // The answers keep their order, so the correct one may come first.
                     let text_seen = letters(&seen);
                     let below_caption = text_seen.split_once(&letters(&caption)).map(|(_, rest)| rest);
@@ -92,7 +92,7 @@ fn a_hint_needs_no_shift() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_first_page_with_a_mark_says_what_it_means() {
     let mut wrong = Vec::new();
-    for card in course::route() {
+    for card in course::course_lessons() {
         let mut app = open(&card.id, Language::En);
         let mut unexplained = vec![
             ("╳ message lost or blocked", vec!["╳"]),

@@ -10,14 +10,14 @@ use crate::screen::harness::{App, screen, until_quiet};
 use std::sync::Arc;
 use synod::i18n::Language;
 use synod::teaching::lesson::format::TaskKind;
-use synod::teaching::lesson::markup::{Block, plain};
+use synod::teaching::lesson::markup::{Block, plain_lines};
 use synod::teaching::lesson::sheet::TextRole;
 use synod::teaching::lesson::{Lesson, Runner, lesson, library};
 use synod::tui::lesson::update;
 
 fn open(place: &str, language: Language) -> App {
     let (id, task) = place.split_once('/').unwrap();
-    let mut app = App(lesson_after(id, lesson(id).unwrap().task(task).unwrap(), "", language));
+    let mut app = App(lesson_after(id, lesson(id).unwrap().task_index(task).unwrap(), "", language));
     app.size = NORMAL;
     app
 }
@@ -42,16 +42,16 @@ fn says(app: &App, seen: &str, key: &str) -> bool {
 
 /// The written hints of all goals of the open task, without their blanks.
 fn written_hints(app: &App) -> Vec<String> {
-    let text = |hint: &Vec<Block>| squeezed(&plain(hint).concat().replace("tab ", ""));
+    let text = |hint: &Vec<Block>| squeezed(&plain_lines(hint).concat().replace("tab ", ""));
     app.screens.lesson().unwrap().runner.every_hint().iter().map(text).collect()
 }
 
 /// How many written hints the learner can get in the runner's position.
 fn count_written_hints(runner: &mut Runner) -> usize {
     let mut count = 0;
-    while runner.has_hint() {
-        runner.hint();
-        assert!(runner.items().iter().any(|item| item.role == TextRole::Hint));
+    while runner.has_unshown_hint() {
+        runner.show_next_hint();
+        assert!(runner.page_items().iter().any(|item| item.role == TextRole::Hint));
         count += 1;
     }
     count
@@ -64,7 +64,7 @@ fn check_along_solution(lesson: &Arc<Lesson>, index: usize, is_built_in: bool) {
     let commands = task.commands().map(|command| command.command.to_string());
     let commands: Vec<String> = commands.take_while(|command| !command.starts_with("back")).collect();
     let goal_of = |runner: &Runner| {
-        let reached = runner.conditions().into_iter().take_while(|(_, is_reached)| *is_reached);
+        let reached = runner.conditions_with_status().into_iter().take_while(|(_, is_reached)| *is_reached);
         if lesson.is_mission(index) { reached.count() } else { 0 }
     };
 
@@ -74,12 +74,12 @@ fn check_along_solution(lesson: &Arc<Lesson>, index: usize, is_built_in: bool) {
         let mut has_moved = false;
         for command in &commands[..length] {
             let goal = goal_of(&runner);
-            runner.act(command, &mut |_| {}).unwrap();
+            runner.run_command(command, &mut |_| {}).unwrap();
             has_moved = goal_of(&runner) == goal;
         }
 
-        let is_solved = runner.learner_run().unwrap().attempt.reached.is_some();
-        if is_solved || runner.why_missed(&runner.facts()).is_some() {
+        let is_solved = runner.learner_run().unwrap().attempt.solved_after_events.is_some();
+        if is_solved || runner.why_mission_is_lost(&runner.facts()).is_some() {
             return;
         }
         let all = if lesson.is_mission(index) {
@@ -93,7 +93,7 @@ fn check_along_solution(lesson: &Arc<Lesson>, index: usize, is_built_in: bool) {
 }
 
 fn check_lesson(lesson: &Arc<Lesson>, is_built_in: bool) {
-    for index in (0..lesson.tasks.len()).filter(|index| lesson.tasks[*index].kind == TaskKind::Act) {
+    for index in (0..lesson.tasks.len()).filter(|index| lesson.tasks[*index].kind == TaskKind::Exercise) {
         check_along_solution(lesson, index, is_built_in);
     }
 }
@@ -117,7 +117,7 @@ fn a_hint_of_an_own_lesson_names_the_start_while_the_run_is_past_it() {
     let mut app = App(home(Language::En));
     (app.size, app.reduced_motion) = (NORMAL, true);
     let lesson = own_copy(include_str!("../../../../lessons/agree/one-decides.toml"));
-    update::open(&mut app, lesson.clone(), lesson.task("thief")).unwrap();
+    update::open(&mut app, lesson.clone(), lesson.task_index("thief")).unwrap();
 
     let seen = after(&mut app, "space H H");
     assert!(seen.contains(&squeezed("(Written for the starting position.) Kill n1")), "{seen}");
@@ -210,7 +210,7 @@ fn each_hint_of_an_exercise_counts_once() {
     let mut app = open("quorum/witness", Language::En);
     // The last `H` offers the solution.
     after(&mut app, "↓*3 space H H u H H H");
-    assert_eq!(app.screens.lesson().unwrap().runner.record().hints["witness"], 4);
+    assert_eq!(app.screens.lesson().unwrap().runner.progress_record().hints["witness"], 4);
 }
 
 #[test]
@@ -219,7 +219,7 @@ fn the_hints_of_a_mission_from_the_menu_count_and_each_visit_adds_its_own() {
     for visit in 1..=2 {
         let mut app = home_with_progress(folder.path());
         press(&mut app, "/ `Write on both sides` enter tab H");
-        let record = app.store.as_ref().unwrap().lesson("raft-commit").unwrap();
+        let record = app.progress_store.as_ref().unwrap().lesson("raft-commit").unwrap();
         assert_eq!((record.hints["both-sides"], &record.task), (visit, &None));
     }
 }

@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 use synod::i18n::Language;
 use synod::tui::app::bindings::binding;
 use synod::tui::app::screens::Screen;
-use synod::tui::app::{Flow, State, update};
+use synod::tui::app::{LoopRequest, State, update};
 use synod::tui::lab::Notice;
 use synod::util::text_layout::width;
 
@@ -34,12 +34,12 @@ const OPPOSITES: [[&str; 2]; 8] = [
 struct Sight {
     cells: Buffer,
     cursor: Option<(u16, u16)>,
-    flow: Flow,
+    flow: LoopRequest,
 }
 
 impl Sight {
     fn of(state: &mut State) -> Sight {
-        Sight { cells: render(state), cursor: state.hit_map.cursor, flow: state.flow.clone() }
+        Sight { cells: render(state), cursor: state.hit_map.text_cursor, flow: state.loop_request.clone() }
     }
 
     fn text(&self) -> String {
@@ -56,7 +56,7 @@ pub fn event(name: &str) -> KeyEvent {
 fn dismiss_notice(state: &mut State) -> bool {
     state.notice = None;
     let notice = state.screens.lab_mut().and_then(|lab| lab.notice.take());
-    matches!(notice, Some(Notice::Stopped(_)))
+    matches!(notice, Some(Notice::CommandFailed(_)))
 }
 
 /// Tries single keys in a context, each from the same state.
@@ -235,16 +235,21 @@ impl Trial {
 fn place(state: &State) -> String {
     let home = &state.home;
     let detail = match state.screens.top() {
-        Screen::Home => format!("{:?}", (home.open, home.rules_of, home.filter.is_some(), home.selected)),
-        Screen::Lesson(screen) => format!("{:?}", (screen.runner.position(), screen.why.is_some())),
+        Screen::Home => format!(
+            "{:?}",
+            (home.open_section_name, home.practice_protocol, home.search.is_some(), home.selected)
+        ),
+        Screen::Lesson(screen) => {
+            format!("{:?}", (screen.runner.position(), screen.why_explanation.is_some()))
+        }
         Screen::Tradeoffs(screen) => format!("{:?}", screen.menu),
         Screen::Lab(lab) => {
-            format!("{:?}", (lab.run.origin(), lab.panes.open_panes(), lab.panes.has_sequence()))
+            format!("{:?}", (lab.run.step_id(), lab.panes.open_panes(), lab.panes.has_sequence()))
         }
         Screen::Overlay(_) if matches!(Kind::of(state), Kind::LabMenu(_)) => {
             crate::screen::driver::menu(state).selected.to_string()
         }
-        Screen::Overlay(_) | Screen::Practice(_) | Screen::Help(_) => String::new(),
+        Screen::Overlay(_) | Screen::Practice(_) | Screen::Help { .. } => String::new(),
     };
     format!("{:?} {detail}", Kind::of(state))
 }

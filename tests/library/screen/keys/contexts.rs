@@ -72,7 +72,7 @@ impl Kind {
                 Overlay::Form(_) => Kind::Form,
                 Overlay::Prompt(_) => Kind::Prompt,
             },
-            Screen::Help(_) => Kind::Help,
+            Screen::Help { .. } => Kind::Help,
         }
     }
 }
@@ -125,12 +125,12 @@ contexts! {
         (Pages, "↓*6 enter", "enter 1")
         (List, "end enter ↓*4", "enter ↓"),
     Kind::Tradeoffs(None) => (Kills, "↓*4 enter ↓", "enter"),
-    Kind::Tradeoffs(Some(TradeoffMenu::Targets(_))) => (Menu, TRADEOFF, "k"),
-    Kind::Tradeoffs(Some(TradeoffMenu::Network)) => (Menu, TRADEOFF, "x"),
-    Kind::Tradeoffs(Some(TradeoffMenu::Split(_))) => (Menu, "↓*4 enter enter x ↓", "enter"),
-    Kind::Tradeoffs(Some(TradeoffMenu::Remove)) => (Menu, "↓*4 enter enter k 1 k 2", "d"),
+    Kind::Tradeoffs(Some(TradeoffMenu::FaultTargets(_))) => (Menu, TRADEOFF, "k"),
+    Kind::Tradeoffs(Some(TradeoffMenu::NetworkFaults)) => (Menu, TRADEOFF, "x"),
+    Kind::Tradeoffs(Some(TradeoffMenu::PartitionSide(_))) => (Menu, "↓*4 enter enter x ↓", "enter"),
+    Kind::Tradeoffs(Some(TradeoffMenu::RemoveFault)) => (Menu, "↓*4 enter enter k 1 k 2", "d"),
     Kind::Tradeoffs(Some(TradeoffMenu::Settings)) => (Menu, TRADEOFF, "o"),
-    Kind::Tradeoffs(Some(TradeoffMenu::Values(_))) => (Menu, "↓*4 enter enter o ↓", "enter"),
+    Kind::Tradeoffs(Some(TradeoffMenu::SettingValues { .. })) => (Menu, "↓*4 enter enter o ↓", "enter"),
     Kind::Tradeoffs(Some(TradeoffMenu::Seeds)) => (Menu, "↓*4 enter enter o end", "enter"),
     Kind::Lab(Pane::InFlight) =>
         (Kills, "↓", "enter")
@@ -152,13 +152,13 @@ contexts! {
     Kind::LabMenu(MenuKind::View) => (Menu, LAB, "v"),
     Kind::LabMenu(MenuKind::NewRun) => (Menu, LAB, "N"),
     Kind::LabMenu(MenuKind::Options) => (Menu, "↓ ↓ enter N end", "enter"),
-    Kind::LabMenu(MenuKind::Size) => (Menu, "↓ ↓ enter N ↓", "enter"),
+    Kind::LabMenu(MenuKind::ClusterSize) => (Menu, "↓ ↓ enter N ↓", "enter"),
     Kind::LabMenu(MenuKind::Protocol) => (Menu, "↓ ↓ enter N ↓ ↓", "enter"),
     Kind::LabMenu(MenuKind::Network) => (Menu, LAB, "x"),
-    Kind::LabMenu(MenuKind::BreakRule) => (Menu, LAB, "b"),
+    Kind::LabMenu(MenuKind::FeaturedBugs) => (Menu, LAB, "b"),
     Kind::LabMenu(MenuKind::FindBug) => (Filter, "↓ ↓ enter b end", "enter `vote`"),
     Kind::LabMenu(MenuKind::LineBugs) => (Menu, "↓ ↓ enter b end ↑ enter", "enter"),
-    Kind::LabMenu(MenuKind::Leader) => (Menu, "↓ ↓ enter `:break random-leader` enter", "t"),
+    Kind::LabMenu(MenuKind::LeaderToName) => (Menu, "↓ ↓ enter `:break random-leader` enter", "t"),
     Kind::LabMenu(MenuKind::Compare) => (Menu, "↓ ↓ enter v end ↑", "enter"),
     Kind::LabMenu(MenuKind::CompareBug) => (Filter, "↓ ↓ enter v end ↑ enter end", "enter `vote`"),
     Kind::LabMenu(MenuKind::Why) => (Menu, LAB, "w"),
@@ -197,7 +197,8 @@ impl Context {
         play(&mut state, self.inside);
 
         // The charts of a trade-off are computed in the background.
-        while matches!(Kind::of(&state), Kind::Tradeoffs(None)) && update::wake_in(&state).is_some() {
+        while matches!(Kind::of(&state), Kind::Tradeoffs(None)) && update::time_to_next_tick(&state).is_some()
+        {
             update::tick(&mut state, Duration::ZERO);
         }
         state

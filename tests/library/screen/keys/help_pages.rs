@@ -8,7 +8,7 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use synod::i18n::Language;
 use synod::tui::app::help::page_count;
-use synod::tui::app::{Flow, State};
+use synod::tui::app::{LoopRequest, State};
 
 /// A line of one column of the help.
 #[derive(Debug, PartialEq)]
@@ -19,7 +19,7 @@ pub struct Line {
 
 /// The inside of the help's frame, which swallows clicks. Nothing behind it takes any.
 fn inside(state: &State) -> Rect {
-    let (frame, _) = state.hit_map.regions[0];
+    let (frame, _) = state.hit_map.click_regions[0];
     Rect::new(frame.column + 2, frame.row + 1, frame.columns - 4, frame.rows - 2)
 }
 
@@ -27,7 +27,7 @@ fn inside(state: &State) -> Rect {
 fn columns(state: &State, buffer: &Buffer) -> Vec<Vec<Line>> {
     let inside = inside(state);
     let mut columns: Vec<Vec<Line>> = Vec::new();
-    for (area, _) in state.hit_map.regions[1..].iter().filter(|(area, _)| area.row < inside.bottom()) {
+    for (area, _) in state.hit_map.click_regions[1..].iter().filter(|(area, _)| area.row < inside.bottom()) {
         if area.row == inside.y {
             columns.push(Vec::new());
         }
@@ -48,7 +48,7 @@ pub fn check_pages(state: &mut State, size: (u16, u16)) -> Vec<Line> {
     state.size = size;
     let mut pages = Vec::new();
     press(state, "?");
-    while state.screens.help().is_some() {
+    while state.screens.help_page().is_some() {
         let buffer = render(state);
         let columns = columns(state, &buffer);
         let screen = rows(&buffer).join("\n");
@@ -145,12 +145,16 @@ fn the_help_is_a_pager() {
     ];
     for (keys, page) in pages {
         press(&mut state, keys);
-        assert_eq!(state.screens.help(), Some(page), "{keys}");
+        assert_eq!(state.screens.help_page(), Some(page), "{keys}");
     }
 
     for keys in ["q", "? esc", "? end ?", "? end space"] {
         press(&mut state, keys);
-        assert_eq!((state.screens.help(), &state.flow), (None, &Flow::Continue), "{keys}");
+        assert_eq!(
+            (state.screens.help_page(), &state.loop_request),
+            (None, &LoopRequest::Continue),
+            "{keys}"
+        );
         assert_eq!(state.screens.lab().unwrap().run.facts().step, 0, "{keys}");
     }
 }
@@ -158,5 +162,5 @@ fn the_help_is_a_pager() {
 #[test]
 fn reading_the_help_of_the_home_screen_does_not_end_the_program() {
     let state = after("? j q", Language::En);
-    assert_eq!((state.screens.help(), state.flow), (None, Flow::Continue));
+    assert_eq!((state.screens.help_page(), state.loop_request), (None, LoopRequest::Continue));
 }

@@ -20,7 +20,8 @@ fn note_labels(state: &mut State, labels: &mut Labels) {
     for columns in WIDTHS {
         state.size = (columns, 24);
         let frame = render(state);
-        let keys = state.hit_map.regions.iter().filter(|(area, command)| area.row == 23 && command.is_some());
+        let keys =
+            state.hit_map.click_regions.iter().filter(|(area, command)| area.row == 23 && command.is_some());
         for (area, _) in keys {
             let mut cells = Buffer::empty(Rect::new(0, 0, area.columns, 1));
             for x in 0..area.columns {

@@ -37,7 +37,7 @@ impl Program {
 
     /// Plays a story up to its next stop.
     fn watch(&mut self) {
-        while self.state.screens.lab().unwrap().clock.playing {
+        while self.state.screens.lab().unwrap().playback.playing {
             update::tick(&mut self.state, Duration::from_secs(1));
         }
     }

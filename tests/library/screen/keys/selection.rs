@@ -12,7 +12,7 @@ use synod::i18n::Language;
 use synod::model::{Event, MessageId};
 use synod::tui::action::{LabCommand, UiCommand};
 use synod::tui::app::{State, update};
-use synod::tui::lab::mission::Stage;
+use synod::tui::lab::mission::MissionStage;
 use synod::tui::lab::panes::Target;
 
 /// Two candidates have asked for votes, n1 first.
@@ -86,8 +86,12 @@ fn a_click_selects_as_the_arrows_do() {
     let mut app = home_lab("raft", RIVALS);
     let wanted = *sent_by(&app, 2).last().unwrap();
     let selects_it = |command: &UiCommand| matches!(command, UiCommand::LabCommand(LabCommand::Select(_, Some(Target::Message(id)))) if *id == wanted);
-    let (area, _) =
-        app.hit_map.regions.iter().rfind(|(_, command)| command.as_ref().is_some_and(selects_it)).unwrap();
+    let (area, _) = app
+        .hit_map
+        .click_regions
+        .iter()
+        .rfind(|(_, command)| command.as_ref().is_some_and(selects_it))
+        .unwrap();
 
     let kind = MouseEventKind::Down(MouseButton::Left);
     let click = MouseEvent { kind, column: area.column, row: area.row, modifiers: KeyModifiers::NONE };
@@ -128,7 +132,7 @@ fn a_slow_message_stays_in_flight() {
 #[test]
 fn a_timer_and_a_story_keep_the_usual_phase() {
     let mut app = home_lab("raft", RIVALS);
-    while !matches!(lab(&app).selection.event, Some(Target::Timer(..))) {
+    while !matches!(lab(&app).selection.event, Some(Target::Timer { .. })) {
         press(&mut app, "↓");
     }
     assert_eq!(phase(&mut app), phase(&mut home_lab("raft", RIVALS)));
@@ -158,14 +162,14 @@ fn the_duel_is_not_lost_by_selecting_the_rival() {
         play(&mut state, "↓");
     }
     play(&mut state, "→");
-    assert_eq!(state.screens.lab().unwrap().run.mode.mission().unwrap().stage, Stage::Open);
+    assert_eq!(state.screens.lab().unwrap().run.mode.mission().unwrap().stage, MissionStage::InProgress);
 }
 
 /// The rows of the messages in one round of `↓`, from the first message on. Scrolled pictures are skipped.
 fn visited_rows(state: &mut State) -> Option<Vec<u16>> {
     let count = state.screens.lab().unwrap().run.pending_events().len();
     render(state);
-    let regions = state.hit_map.regions.clone();
+    let regions = state.hit_map.click_regions.clone();
     let row_of = |target: Target| {
         let selects_it = |command: &UiCommand| matches!(command, UiCommand::LabCommand(LabCommand::Select(_, Some(it))) if *it == target);
         regions.iter().find(|(_, command)| command.as_ref().is_some_and(selects_it)).map(|(area, _)| area.row)

@@ -17,7 +17,7 @@ fn typed(state: &State) -> String {
 /// The text of the cursor's row before the cursor, and from there on.
 fn around_cursor(state: &mut State) -> (String, String) {
     let buffer = render(state);
-    let (x, y) = state.hit_map.cursor.unwrap();
+    let (x, y) = state.hit_map.text_cursor.unwrap();
     assert!(x < buffer.area.width);
 
     let text = |columns: std::ops::Range<u16>| columns.map(|x| buffer[(x, y)].symbol().trim()).collect();

@@ -5,7 +5,7 @@ use super::contexts::{after, play};
 use crate::screen::course::lesson::{NORMAL, screen};
 use synod::i18n::Language;
 use synod::tui::app::{State, update};
-use synod::tui::home::{HomeItem, LABS, MORE, PRACTICE, navigation};
+use synod::tui::home::{HomeItem, LABS_SECTION, MORE_SECTION, PRACTICE_SECTION, navigation};
 use synod::tui::lab::panes::Pane;
 
 fn keys(keys: &str) -> State {
@@ -45,12 +45,12 @@ fn the_run_to_resume_stands_below_the_row_that_opened_it() {
 #[test]
 fn a_lab_from_a_section_or_a_search_returns_there() {
     let mut state = keys("end enter ↓*3 enter end enter space esc");
-    assert_eq!((state.home.open, selection(&state)[1]), (Some(LABS), "resume"));
+    assert_eq!((state.home.open_section_name, selection(&state)[1]), (Some(LABS_SECTION), "resume"));
     play(&mut state, "esc esc");
     assert_eq!((kinds(&state)[0], selection(&state)), ("resume", ["practice", "more"]));
 
     let mut state = keys("↓*4 / `Paxos lab` enter → esc");
-    assert_eq!((state.home.filter.is_some(), selection(&state)), (true, ["paxos", "resume"]));
+    assert_eq!((state.home.search.is_some(), selection(&state)), (true, ["paxos", "resume"]));
     play(&mut state, "↑ enter → → esc");
     assert_eq!(kinds(&state).iter().filter(|kind| **kind == "resume").count(), 1);
     play(&mut state, "esc");
@@ -60,7 +60,7 @@ fn a_lab_from_a_section_or_a_search_returns_there() {
 #[test]
 fn a_run_that_no_row_has_opened_is_on_top() {
     let state = keys("end enter : esc space esc");
-    assert_eq!((state.home.open, state.home.selected, kinds(&state)[0]), (None, 0, "resume"));
+    assert_eq!((state.home.open_section_name, state.home.selected, kinds(&state)[0]), (None, 0, "resume"));
 }
 
 #[test]
@@ -68,11 +68,11 @@ fn a_paused_round_continues_with_enter() {
     let mut state = keys("↓*6 enter ↓ enter");
     let rules = state.screens.practice().unwrap().round().unwrap().rules().to_vec();
     play(&mut state, "↓ esc");
-    assert_eq!(state.home.open, Some(PRACTICE));
+    assert_eq!(state.home.open_section_name, Some(PRACTICE_SECTION));
 
     play(&mut state, "enter");
     let practice = state.screens.practice().unwrap();
-    assert!(practice.is_about(&rules) && practice.selected.is_some());
+    assert!(practice.is_about(&rules) && practice.selected_answer.is_some());
 }
 
 #[test]
@@ -88,23 +88,23 @@ fn practice_and_a_trade_off_return_to_the_lesson_that_opened_them() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn practice_returns_to_the_last_page_of_its_lesson() {
     let mut state = keys("@paxos-adopt");
-    while !state.screens.lesson().unwrap().is_last() {
+    while !state.screens.lesson().unwrap().is_last_page() {
         play(&mut state, "pgdn");
     }
     play(&mut state, "p");
     assert!(screen(&mut state, NORMAL).concat().contains("esc back to lesson"));
     play(&mut state, "esc");
-    assert!(state.screens.lesson().unwrap().is_last());
+    assert!(state.screens.lesson().unwrap().is_last_page());
 }
 
 #[test]
 fn the_arrows_open_and_leave_a_list() {
     let mut state = keys("end →");
-    assert_eq!(state.home.open, Some(MORE));
+    assert_eq!(state.home.open_section_name, Some(MORE_SECTION));
     play(&mut state, "↓*3 →");
-    assert_eq!(state.home.open, Some(LABS));
+    assert_eq!(state.home.open_section_name, Some(LABS_SECTION));
     play(&mut state, "backspace");
-    assert_eq!((state.home.open, state.home.selected), (Some(MORE), 3));
+    assert_eq!((state.home.open_section_name, state.home.selected), (Some(MORE_SECTION), 3));
     play(&mut state, "←");
     assert_eq!(selection(&state), ["practice", "more"]);
 }
@@ -113,9 +113,9 @@ fn the_arrows_open_and_leave_a_list() {
 fn a_section_that_no_list_has_opened_leads_to_the_one_that_has_it() {
     let mut state = keys("");
     navigation::show_home(&mut state);
-    state.home.open = Some(LABS);
+    state.home.open_section_name = Some(LABS_SECTION);
     play(&mut state, "esc");
-    assert_eq!((state.home.open, selection(&state)[1]), (Some(MORE), LABS));
+    assert_eq!((state.home.open_section_name, selection(&state)[1]), (Some(MORE_SECTION), LABS_SECTION));
 }
 
 #[test]

@@ -9,7 +9,7 @@ use synod::explain::pseudocode::Pseudocode;
 use synod::i18n::Language;
 use synod::tui::lab::panes::Pane;
 use synod::tui::lab::panes::algorithm::command::AlgorithmCommand;
-use synod::tui::theme::{Depth, Theme, ThemeName};
+use synod::tui::theme::{ColorDepth, Theme, ThemeName};
 
 const NORMAL: (u16, u16) = (120, 36);
 const SIZES: [(u16, u16); 4] = [(160, 45), NORMAL, (80, 24), (40, 12)];
@@ -54,7 +54,7 @@ fn the_handler_of_the_last_step_is_open_and_the_lines_that_ran_are_marked() {
     assert!(row(&mut app, "append the command").contains("✓ append the command"));
     assert!(!screen(&mut app, NORMAL).contains("reply success"));
     press(&mut app, "a");
-    assert_eq!(lab(&app).panes.side(), None);
+    assert_eq!(lab(&app).panes.side_pane(), None);
 }
 
 #[test]
@@ -91,9 +91,9 @@ fn pressing_b_again_and_again_reaches_every_bug_once_extensions_are_shown() {
     for profile in PROTOCOLS.iter().map(|entry| entry.profile).thin(4) {
         let mut app = open(profile.name, &[], "a");
         let opened = app.screens.lab_mut().unwrap();
-        opened.algorithm.perform(AlgorithmCommand::Extensions, &opened.run, &opened.panes);
+        opened.algorithm.perform(AlgorithmCommand::ToggleExtensions, &opened.run, &opened.panes);
         let mut offered = std::collections::BTreeSet::new();
-        for _ in Pseudocode::of(profile).lines().filter(|(_, line)| !line.changes.is_empty()) {
+        for _ in Pseudocode::of(profile).lines().filter(|(_, line)| !line.bug_changes.is_empty()) {
             press(&mut app, "b");
             offered.extend(
                 lab(&app)
@@ -121,12 +121,12 @@ fn lines_of_an_extension_appear_with_its_option() {
 fn all_of_the_pseudocode_has_an_ascii_form() {
     for entry in PROTOCOLS {
         let mut app = open(entry.profile.name, &[], "a");
-        app.theme = Theme::new(ThemeName::Dark, Depth::None, true);
+        app.theme = Theme::new(ThemeName::Dark, ColorDepth::None, true);
         let lab = app.screens.lab_mut().unwrap();
-        lab.algorithm.perform(AlgorithmCommand::Extensions, &lab.run, &lab.panes);
+        lab.algorithm.perform(AlgorithmCommand::ToggleExtensions, &lab.run, &lab.panes);
         for handler in 0..Pseudocode::of(entry.profile).handlers.len() {
-            if !lab.algorithm.listing(&lab.run).is_open(handler) {
-                lab.algorithm.perform(AlgorithmCommand::Toggle(handler), &lab.run, &lab.panes);
+            if !lab.algorithm.listing(&lab.run).is_unfolded(handler) {
+                lab.algorithm.perform(AlgorithmCommand::ToggleFold { handler }, &lab.run, &lab.panes);
             }
         }
         let seen = screen(&mut app, (90, 200));
@@ -140,7 +140,7 @@ fn an_injected_bug_shows_its_verdict_and_g_plays_the_violation() {
     wait_for_failing_run(&mut app, "Unsafe: another run");
     app.size = NORMAL;
     press(&mut app, "g");
-    assert!(lab(&app).clock.playing && lab(&app).panes.side().is_none());
+    assert!(lab(&app).playback.playing && lab(&app).panes.side_pane().is_none());
     press(&mut app, "p");
     play_to_the_end(&mut app);
     assert!(!lab(&app).run.facts().safety.violations.is_empty());
@@ -151,24 +151,24 @@ fn an_injected_bug_shows_its_verdict_and_g_plays_the_violation() {
 fn the_search_stops_with_its_pane_or_at_its_time_limit_and_then_the_lab_is_idle() {
     let mut app = open("raft", &["break vote-once"], "a");
     app.tick(Duration::ZERO);
-    assert!(app.wake_in().is_some() && screen(&mut app, NORMAL).contains("searching"));
+    assert!(app.time_to_next_tick().is_some() && screen(&mut app, NORMAL).contains("searching"));
     press(&mut app, "a");
     app.tick(Duration::ZERO);
-    assert!(app.wake_in().is_none());
+    assert!(app.time_to_next_tick().is_none());
     press(&mut app, "a");
     app.tick(Duration::ZERO);
     while screen(&mut app, NORMAL).contains(" 0 runs") {
         app.tick(Duration::ZERO);
     }
     app.tick(Duration::from_secs(31));
-    assert!(app.wake_in().is_none() && !app.tick(Duration::from_secs(1)));
+    assert!(app.time_to_next_tick().is_none() && !app.tick(Duration::from_secs(1)));
     assert!(row(&mut app, "Safety  ").contains("no violation found in"));
 }
 
 #[test]
 fn the_first_search_uses_the_verdicts_and_a_typed_one_the_model_checker() {
     let mut app = open("paxos", &["break own-value"], "/ enter");
-    assert_eq!(lab(&app).panes.side(), Some(Pane::Verdicts));
+    assert_eq!(lab(&app).panes.side_pane(), Some(Pane::Verdicts));
     wait_for_failing_run(&mut app, "Unsafe: another run");
     press(&mut app, "enter p");
     play_to_the_end(&mut app);
@@ -187,7 +187,7 @@ fn a_secret_bug_is_not_given_away() {
     press(&mut app, "`:fire n1 election` enter `:fire n2 election` enter `:deliver n1>n2 vote` enter a");
     let seen = screen(&mut app, NORMAL);
     assert!(!seen.contains("vote-for-all") && !seen.contains(" − ") && !seen.contains("Progress"), "{seen}");
-    assert!(app.wake_in().is_none());
+    assert!(app.time_to_next_tick().is_none());
 }
 
 #[test]

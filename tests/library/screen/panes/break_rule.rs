@@ -16,7 +16,7 @@ use synod::i18n::Language;
 use synod::tui::action::MenuKind;
 use synod::tui::app::update;
 use synod::tui::lab::story::featured;
-use synod::tui::widgets::touch::Picture;
+use synod::tui::widgets::touch::PictureSize;
 
 #[test]
 fn two_keys_find_a_violation() {
@@ -32,7 +32,7 @@ fn two_keys_find_a_violation() {
 /// Plays until the run pauses.
 fn play_on(app: &mut App) {
     press(app, "g");
-    while lab(app).clock.playing {
+    while lab(app).playback.playing {
         pass_quarters(app, 1);
     }
 }
@@ -74,7 +74,7 @@ fn from_the_home_screen_enter_alone_shows_the_bug_the_harm_the_replay_and_the_ne
         while by_g.screens.overlay().is_none() || menu(&by_g).selected == 0 {
             play_on(&mut by_g);
             press(&mut by_enter, "enter");
-            while lab(&by_enter).clock.playing {
+            while lab(&by_enter).playback.playing {
                 pass_quarters(&mut by_enter, 1);
             }
             assert_eq!(screen(&mut by_enter, NARROW), screen(&mut by_g, NARROW));
@@ -87,7 +87,7 @@ fn from_the_home_screen_enter_alone_shows_the_bug_the_harm_the_replay_and_the_ne
 fn t_and_a_digit_inject_a_bug_in_every_lab_and_enter_fixes_it() {
     let from_home = |keys| from_home(Language::En, keys);
     for mut app in [from_home("t"), from_home("1"), home_lab("raft", "b t"), home_lab("raft", "b enter")] {
-        assert!(lab(&app).run.story().is_none() && lab(&app).run.facts().injected_bugs.len() == 1);
+        assert!(lab(&app).run.bug_story().is_none() && lab(&app).run.facts().injected_bugs.len() == 1);
         press(&mut app, "b t");
         assert_shows(&mut app, "g watch it fail enter fix it");
         press(&mut app, "enter");
@@ -101,28 +101,28 @@ fn in_a_story_enter_still_serves_a_selected_message_a_pane_and_other_labs() {
     for mut app in [from_home("enter p space ↓"), home_lab("raft", "b g p space")] {
         let step = lab(&app).run.facts().step;
         press(&mut app, "enter");
-        assert!(lab(&app).run.facts().step == step + 1 && !lab(&app).clock.playing);
+        assert!(lab(&app).run.facts().step == step + 1 && !lab(&app).playback.playing);
     }
 
     let mut app = from_home("enter p space a b enter");
-    assert!(!lab(&app).clock.playing, "{}", screen(&mut app, NARROW));
+    assert!(!lab(&app).playback.playing, "{}", screen(&mut app, NARROW));
 }
 
 #[test]
 fn on_a_phone_the_list_from_the_home_screen_has_a_button_that_injects() {
     let mut app = from_home(Language::En, "");
     tap(&mut app, &["try"]);
-    assert!(lab(&app).run.story().is_none() && lab(&app).run.facts().injected_bugs.len() == 1);
+    assert!(lab(&app).run.bug_story().is_none() && lab(&app).run.facts().injected_bugs.len() == 1);
 }
 
 /// Plays both versions of a featured bug's story. Returns whether they fit 80x24 whole.
 fn check_story(app: &mut App, featured: &featured::FeaturedBug) -> bool {
     let name = featured.bug.name;
     play_on(app);
-    let story = lab(app).run.story().expect(name);
-    let guarantee = story.subject.guarantee.expect(name);
+    let story = lab(app).run.bug_story().expect(name);
+    let guarantee = story.subject.violated_guarantee.expect(name);
     let marked = lab(app).run.session().history().last_step().unwrap();
-    assert_eq!(Some(marked.number), story.marked_step, "{name}");
+    assert_eq!(Some(marked.number), story.decisive_step, "{name}");
     assert!(marked.reasons.iter().any(|reason| reason.bug == Some(featured.bug)), "{name}");
     assert_eq!(lab(app).run.facts().injected_bugs, [featured.bug]);
 
@@ -190,10 +190,10 @@ fn the_words_of_no_story_are_cut_at_80x24() {
             let mut app = home_lab(entry.profile.name, &format!("b [{title}] g"));
 
             // `g` leads through the story and its replay without the bug, and then to the menu.
-            while app.screens.overlay().is_none() && lab(&app).run.story().is_some() {
+            while app.screens.overlay().is_none() && lab(&app).run.bug_story().is_some() {
                 cut.extend(cut_words(&mut app));
                 let step = lab(&app).run.facts().step;
-                while lab(&app).clock.playing && lab(&app).run.facts().step == step {
+                while lab(&app).playback.playing && lab(&app).run.facts().step == step {
                     pass_quarters(&mut app, 1);
                 }
                 if lab(&app).run.facts().step == step {
@@ -204,7 +204,7 @@ fn the_words_of_no_story_are_cut_at_80x24() {
 
             // Single steps have other words than whole phases.
             let mut app = home_lab(entry.profile.name, &format!("b [{title}] g"));
-            while lab(&app).run.story().is_some() && lab(&app).run.session().history().has_future() {
+            while lab(&app).run.bug_story().is_some() && lab(&app).run.session().history().has_future() {
                 press(&mut app, "space");
                 cut.extend(cut_words(&mut app));
             }
@@ -222,7 +222,7 @@ fn cut_words(app: &mut App) -> Vec<String> {
         let shown = screen(app, NARROW);
         let parts = layout(app, Rect::new(0, 0, NARROW.0, NARROW.1));
         let rows: Vec<&str> = shown.lines().collect();
-        let mut words = [parts.violation, parts.explanation, parts.hint].into_iter().flat_map(Rect::rows);
+        let mut words = [parts.violation, parts.explanation, parts.hint_row].into_iter().flat_map(Rect::rows);
         if words.any(|row| rows[usize::from(row.y)].trim_end().ends_with('…')) {
             cut.push(shown);
         }
@@ -248,9 +248,9 @@ fn only_a_single_step_leads_past_the_violation() {
     press(&mut app, "→");
     assert_eq!(lab(&app).run.facts().step, violated_at);
     press(&mut app, "space");
-    assert!(lab(&app).run.facts().step == violated_at + 1 && lab(&app).run.story().is_none());
+    assert!(lab(&app).run.facts().step == violated_at + 1 && lab(&app).run.bug_story().is_none());
     press(&mut app, "u");
-    assert!(lab(&app).run.story().is_some());
+    assert!(lab(&app).run.bug_story().is_some());
 }
 
 #[test]
@@ -274,7 +274,7 @@ fn one_undo_leads_from_any_story_to_the_own_run_and_a_repeated_story_adds_no_run
 fn leaving_a_bug_that_was_opened_from_the_home_screen_leads_to_the_list_at_that_bug() {
     for keys in ["↓ enter u", "↓ t u", "tab ↓ enter u", "tab ↓ t → u u", "↓ t g u u"] {
         let app = from_home(Language::En, keys);
-        assert_eq!((menu(&app).kind, menu(&app).selected), (MenuKind::BreakRule, 1), "{keys}");
+        assert_eq!((menu(&app).kind, menu(&app).selected), (MenuKind::FeaturedBugs, 1), "{keys}");
     }
     for mut app in [home_lab("raft", "b g"), from_home(Language::En, "esc k b enter")] {
         press(&mut app, "u");
@@ -375,8 +375,8 @@ fn other_bugs_several_bugs_and_other_options_get_their_story_from_the_search() {
     for keys in sample(ways, 3) {
         let mut app = home_lab("raft", keys);
         assert!(screen_prose(&mut app, WIDE).contains("Searching for a failing run"));
-        while !lab(&app).clock.playing {
-            assert!(app.wake_in().is_some());
+        while !lab(&app).playback.playing {
+            assert!(app.time_to_next_tick().is_some());
             app.tick(Duration::ZERO);
         }
         press(&mut app, "p");
@@ -411,7 +411,7 @@ fn a_search_for_a_condition_that_ends_in_a_violation_is_a_story() {
     let mut app =
         home_lab("raft", "N [number of nodes] [3 nodes] b 1 `/'one_vote_per_term' in violated` enter");
     while !lab(&app).search.as_ref().unwrap().has_found() {
-        assert!(app.wake_in().is_some());
+        assert!(app.time_to_next_tick().is_some());
         app.tick(Duration::ZERO);
     }
     press(&mut app, "enter");
@@ -420,7 +420,7 @@ fn a_search_for_a_condition_that_ends_in_a_violation_is_a_story() {
     play_on(&mut app);
     assert!(screen_prose(&mut app, WIDE).contains("do not violate One vote per term"));
     press(&mut app, "u");
-    assert!(lab(&app).run.story().is_none() && lab(&app).run.facts().step == 1);
+    assert!(lab(&app).run.bug_story().is_none() && lab(&app).run.facts().step == 1);
 }
 
 #[test]
@@ -467,10 +467,10 @@ fn on_a_phone_one_button_leads_through_the_failure_and_the_replay() {
         [("n2 votes for n1", " bug"), ("VIOLATED: Durability", " bug"), ("Without the bug", " rule")]
     {
         tap(&mut state, &["watch"]);
-        while state.screens.lab().unwrap().clock.playing {
+        while state.screens.lab().unwrap().playback.playing {
             update::tick(&mut state, Duration::from_millis(250));
         }
-        assert_eq!(panel(&state).picture, Picture::Tall);
+        assert_eq!(panel(&state).picture, PictureSize::Tall);
         assert!(panel(&state).items().any(|item| text(item).contains(words)), "{words}");
         let shown = picture(&mut state, (46, 20));
         assert!(shown.lines().skip(1).any(|row| row.contains(tag)), "{shown}");
@@ -482,8 +482,8 @@ fn on_a_phone_one_button_leads_through_the_failure_and_the_replay() {
 #[test]
 fn a_quick_g_waits_for_the_shrunk_run() {
     let mut app = home_lab("raft", "<elect-leader> b / `late-vote` enter g");
-    while !lab(&app).clock.playing {
-        assert!(app.wake_in().is_some(), "the search has found nothing");
+    while !lab(&app).playback.playing {
+        assert!(app.time_to_next_tick().is_some(), "the search has found nothing");
         app.tick(std::time::Duration::ZERO);
     }
     let steps = lab(&app).run.session().history().len();

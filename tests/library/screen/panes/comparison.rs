@@ -196,7 +196,7 @@ fn play_with_faults(protocol: &str, other: &str, seed: u64) {
     }
 
     press_without_frames(&mut app, "x [Isolate] x [Heal] r*5 `:run 1500ms` enter");
-    while lab(&app).is_running() {
+    while lab(&app).is_command_running() {
         pass_quarters(&mut app, 1);
     }
     press_without_frames(&mut app, "c enter →*10");
@@ -319,7 +319,7 @@ fn a_bug_that_has_done_no_harm_says_how_to_see_some() {
 
     press(&mut app, "g");
     let story = &lab(&app).run.facts().injected_bugs;
-    assert!(story.len() == 1 && story[0].name == "no-up-to-date" && lab(&app).clock.playing);
+    assert!(story.len() == 1 && story[0].name == "no-up-to-date" && lab(&app).playback.playing);
 
     press(&mut app, "u");
     assert!(lab(&app).run.facts().injected_bugs.is_empty() && is_last_write_confirmed(lab(&app).run.facts()));

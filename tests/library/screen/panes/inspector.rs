@@ -74,7 +74,7 @@ fn the_inspector_follows_the_selection_until_it_is_closed() {
 #[test]
 fn a_slow_message_is_marked_in_place_of_the_next_timer_and_shows_its_delay() {
     let app = raft(&[], &["slow n1 400ms", "fire n1 election"], "i");
-    assert_matches!(lab(&app).selection.current_event(&lab(&app).run), Some(Target::Message(_)));
+    assert_matches!(lab(&app).selection.selected_or_next_event(&lab(&app).run), Some(Target::Message(_)));
     assert_has(&spoken(&app), &["the message is due in 400 ms"]);
 }
 
@@ -177,7 +177,7 @@ fn assert_adds_only_fields(state: &mut State) {
 #[test]
 fn practice_shows_only_the_fields() {
     let mut state = lesson::home(Language::En);
-    practice::update::open_night(&mut state);
+    practice::update::open_night_shift(&mut state);
     assert_adds_only_fields(&mut state);
 }
 

@@ -5,7 +5,7 @@ use crate::screen::harness::{app, assert_text_snapshot, lab, screen, session, un
 use synod::catalog::{self, Setup};
 use synod::i18n::Language;
 use synod::model::NodeNames;
-use synod::search::outlook::{OutcomeStatus, Outlook, OutlookSearch, VIOLATION, outlook_bounds};
+use synod::search::outlook::{OutcomeStatus, Outlook, OutlookSearch, VIOLATION_OUTCOME, outlook_bounds};
 use synod::search::{self, Bounds, Search};
 use synod::session::Session;
 
@@ -42,10 +42,10 @@ fn outlook(session: &Session, slice: u64) -> Outlook {
 fn values(session: &Session) -> (Vec<String>, Vec<String>) {
     let outlook = outlook(session, 10_000);
     let (mut can, mut cannot) = (Vec::new(), Vec::new());
-    for (place, outcome) in outlook.prospects.iter().enumerate() {
+    for (place, outcome) in outlook.outcomes.iter().enumerate() {
         assert_eq!(outcome.name, "chosen");
         match outlook.statuses[place] {
-            OutcomeStatus::Reached | OutcomeStatus::Reachable(_) => can.push(outcome.subject.clone()),
+            OutcomeStatus::AlreadyTrue | OutcomeStatus::Reachable { .. } => can.push(outcome.subject.clone()),
             OutcomeStatus::Unreachable => cannot.push(outcome.subject.clone()),
             other => panic!("{outcome:?}: {other:?}"),
         }
@@ -156,10 +156,10 @@ fn distances_agree_with_separate_searches() {
         let mut search =
             Search::new(session.cluster(), &until, &outlook_bounds(session.cluster()), 1).unwrap();
         while search.advance(50_000).unwrap().end.is_none() {}
-        let alone = search.found().unwrap();
-        assert_eq!(all.statuses[place], OutcomeStatus::Reachable(alone.len() as u64));
+        let alone = search.found_events().unwrap();
+        assert_eq!(all.statuses[place], OutcomeStatus::Reachable { run_length: alone.len() as u64 });
         let mut other = paxos(&lines(&[&once(), &written(&["request n2 Y"])]));
-        for line in search::to_commands(&*all.from, &all.runs[place]) {
+        for line in search::to_commands(&*all.start, &all.shortest_runs[place]) {
             other.read(&line.to_string(), &mut |_| {}).unwrap();
         }
         other.read(&format!("expect {until}"), &mut |_| {}).unwrap();
@@ -168,7 +168,7 @@ fn distances_agree_with_separate_searches() {
 
 /// For each entry, whether it can be committed and lost, or that it is safe.
 fn entries(outlook: &Outlook) -> Vec<(String, OutcomeStatus, OutcomeStatus)> {
-    let pair = |place: usize| match &outlook.prospects[place..place + 2] {
+    let pair = |place: usize| match &outlook.outcomes[place..place + 2] {
         [one, other]
             if one.name == "committed"
                 && ["lost", "safe"].contains(&other.name)
@@ -178,7 +178,7 @@ fn entries(outlook: &Outlook) -> Vec<(String, OutcomeStatus, OutcomeStatus)> {
         }
         other => panic!("{other:?}"),
     };
-    (0..outlook.prospects.len() / 2).map(|row| pair(2 * row)).collect()
+    (0..outlook.outcomes.len() / 2).map(|row| pair(2 * row)).collect()
 }
 
 #[test]
@@ -186,7 +186,13 @@ fn an_entry_of_the_leader_alone_can_be_committed_or_lost_and_a_committed_one_can
     let elected = ["fire n1 election", "deliver n1>n2 vote", "deliver n2>n1 vote-reply", "request n1 x"];
     let mut run = session("raft", &[], &elected);
     let rows = entries(&outlook(&run, 10_000));
-    let [(name, OutcomeStatus::Reachable(committed), OutcomeStatus::Reachable(lost))] = rows.as_slice()
+    let [
+        (
+            name,
+            OutcomeStatus::Reachable { run_length: committed },
+            OutcomeStatus::Reachable { run_length: lost },
+        ),
+    ] = rows.as_slice()
     else {
         panic!("{rows:?}")
     };
@@ -194,7 +200,7 @@ fn an_entry_of_the_leader_alone_can_be_committed_or_lost_and_a_committed_one_can
     run.read("settle", &mut |_| {}).unwrap();
     assert_eq!(synod::protocol::raft::raft_record(&run.facts().safety).longest_applied.last_index(), 1);
     let rows = entries(&outlook(&run, 10_000));
-    assert_eq!(rows, [("1  1:x".into(), OutcomeStatus::Reached, OutcomeStatus::Reached)]);
+    assert_eq!(rows, [("1  1:x".into(), OutcomeStatus::AlreadyTrue, OutcomeStatus::AlreadyTrue)]);
     assert!(shown(&mut run).starts_with("index 1, term 1: safe\n"));
 }
 
@@ -211,11 +217,11 @@ fn heavy_committed_entries_are_safe_unless_a_disk_was_erased() {
     let mut run = five([&elected[..], &stored].concat());
     // Two servers do not know it, so no search is needed.
     let outlook = self::outlook(&run, 10_000);
-    assert!(outlook.prospects[1].name == "safe" && outlook.states < 10_000, "{outlook:?}");
+    assert!(outlook.outcomes[1].name == "safe" && outlook.explored_states < 10_000, "{outlook:?}");
     for line in ["crash n3", "wipe n3", "restart n3"] {
         run.read(line, &mut |_| {}).unwrap();
     }
-    assert_eq!(self::outlook(&run, 10_000).prospects[1].name, "lost");
+    assert_eq!(self::outlook(&run, 10_000).outcomes[1].name, "lost");
 }
 
 /// The English text of a verdict about an outage.
@@ -284,13 +290,13 @@ fn an_exhausted_bound_reports_how_far_the_search_went() {
     let mut lookout = OutlookSearch::new(session.cluster(), bounds, 1);
     while lookout.advance(100) {}
     let outlook = lookout.outlook;
-    let OutcomeStatus::NotWithinDepth(events) = outlook.statuses[0] else {
+    let OutcomeStatus::NotWithin { depth: events } = outlook.statuses[0] else {
         panic!("{:?}", outlook.statuses[0])
     };
     let deep = Bounds { depth: Some(events.into()), ..outlook_bounds(session.cluster()) };
     let mut search = Search::new(session.cluster(), "chosen|length > 0", &deep, 1).unwrap();
     while search.advance(1_000).unwrap().end.is_none() {}
-    assert!(events > 0 && search.found().is_none(), "in {events} events nothing is chosen");
+    assert!(events > 0 && search.found_events().is_none(), "in {events} events nothing is chosen");
 }
 
 #[test]
@@ -300,13 +306,13 @@ fn with_an_injected_bug_the_outlook_asks_about_violations() {
     let before: Vec<&str> = before.iter().map(String::as_str).collect();
     let session = session("paxos", &["own-value"], &before);
     let outlook = outlook(&session, 10_000);
-    let place = outlook.prospects.iter().position(|outcome| outcome.name == VIOLATION).unwrap();
-    let OutcomeStatus::Reachable(events) = outlook.statuses[place] else {
+    let place = outlook.outcomes.iter().position(|outcome| outcome.name == VIOLATION_OUTCOME).unwrap();
+    let OutcomeStatus::Reachable { run_length: events } = outlook.statuses[place] else {
         panic!("{:?}", outlook.statuses[place])
     };
     let mut other = self::session("paxos", &["own-value"], &before);
-    let way = &outlook.runs[place];
-    search::to_commands(&*outlook.from, way)
+    let way = &outlook.shortest_runs[place];
+    search::to_commands(&*outlook.start, way)
         .into_iter()
         .for_each(|line| drop(other.run(line, &mut |_| {}).unwrap()));
     assert!(way.len() as u64 == events && !other.cluster().safety().violations.is_empty());
@@ -322,25 +328,25 @@ fn an_unfinished_outlook_is_open() {
     press(&mut app, "f [possible outcomes]");
     let _ = app.tick(std::time::Duration::from_millis(1));
     let seen = screen(&mut app, WIDE);
-    assert!(seen.contains("Z: …") && app.wake_in().is_some(), "{seen}");
+    assert!(seen.contains("Z: …") && app.time_to_next_tick().is_some(), "{seen}");
 }
 
 #[test]
 fn the_pane_is_computed_while_it_is_open_and_thrown_away_when_the_state_changes() {
     let mut app = app(session("paxos", &[], &["request n1 X", "request n2 Y"]), Language::En);
-    assert!(app.wake_in().is_none(), "nothing is looked at before the pane is open");
+    assert!(app.time_to_next_tick().is_none(), "nothing is looked at before the pane is open");
     press(&mut app, "f [possible outcomes]");
-    assert!(app.wake_in().is_some());
+    assert!(app.time_to_next_tick().is_some());
     until_quiet(&mut app);
     let seen = screen(&mut app, WIDE);
     assert!(["X", "Y"].iter().all(|value| seen.contains(&format!("{value}: possible"))), "{seen}");
     press(&mut app, "space");
-    assert!(lab(&app).outlook.exact_outlook(&lab(&app).run).is_none() && app.wake_in().is_some());
+    assert!(lab(&app).outlook.exact_outlook(&lab(&app).run).is_none() && app.time_to_next_tick().is_some());
     press(&mut app, "u");
     until_quiet(&mut app);
     // Closing the pane stops the search.
     press(&mut app, "space f [possible outcomes]");
-    assert!(app.wake_in().is_none());
+    assert!(app.time_to_next_tick().is_none());
 }
 
 #[test]

@@ -22,11 +22,11 @@ fn a_search_is_chosen_and_its_result_is_played_event_by_event() {
     let seen = screen(&mut app, WIDE);
     assert!(seen.contains("▸ any guarantee is violated") && seen.contains("leaders|length > 0"), "{seen}");
     press(&mut app, "↓*3 enter");
-    assert!(app.wake_in().is_some(), "one looks how far it is");
+    assert!(app.time_to_next_tick().is_some(), "one looks how far it is");
     let seen = found(&mut app);
     assert!(seen.contains("Search: leaders|length > 1"), "{seen}");
     assert!(seen.contains("✓ Found a run of 6 events.") && seen.contains("  1 fire n1 election"), "{seen}");
-    assert!(app.wake_in().is_none(), "a search that is over wakes nobody");
+    assert!(app.time_to_next_tick().is_none(), "a search that is over wakes nobody");
     press(&mut app, "enter");
     let history = lab(&app).run.session().history();
     assert_eq!(
@@ -85,7 +85,7 @@ fn keys_work_during_a_search_and_esc_ends_it() {
     press(&mut app, "esc");
     assert!(lab(&app).search.is_some());
     press(&mut app, "esc");
-    assert!(lab(&app).search.is_none() && app.wake_in().is_none_or(|wake| wake.as_millis() > 10));
+    assert!(lab(&app).search.is_none() && app.time_to_next_tick().is_none_or(|wake| wake.as_millis() > 10));
 }
 
 #[test]
@@ -201,7 +201,7 @@ fn without_bugs_a_guarantee_is_reported_to_hold_within_bounds() {
         seen.contains("Nothing was found in 31 seconds") && seen.contains("No bug is injected"),
         "{seen}"
     );
-    assert!(app.wake_in().is_none(), "it is over");
+    assert!(app.time_to_next_tick().is_none(), "it is over");
 }
 
 #[test]

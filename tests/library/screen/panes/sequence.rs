@@ -9,7 +9,7 @@ use std::assert_matches;
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
 use synod::model::Event;
-use synod::tui::theme::{Depth, Theme, ThemeName};
+use synod::tui::theme::{ColorDepth, Theme, ThemeName};
 
 const WIDE: (u16, u16) = (120, 36);
 const NARROW: (u16, u16) = (80, 24);
@@ -140,7 +140,7 @@ fn the_diagram_has_an_ascii_form() {
     let lines =
         ["fire n1 election", "hold n1>n2", "settle", "run 300ms", "crash n3", "cut n1 | n2,n3", "restart n3"];
     let mut app = open("raft", &lines, Language::En);
-    app.theme = Theme::new(ThemeName::Dark, Depth::None, true);
+    app.theme = Theme::new(ThemeName::Dark, ColorDepth::None, true);
     press(&mut app, "↑");
     let seen = screen(&mut app, (160, 45));
     assert!(seen.is_ascii() && seen.contains("->|") && seen.contains("nothing changes"), "{seen}");

@@ -17,18 +17,18 @@ fn tab_turns_the_pages_of_the_guarantees() {
     assert_shows(&mut app, "tab Safety and progress, Possible outcomes");
     for page in [Pane::Verdicts, Pane::Outlook, Pane::Guarantees] {
         press(&mut app, "tab");
-        assert_eq!(lab(&app).panes.side(), Some(page));
+        assert_eq!(lab(&app).panes.side_pane(), Some(page));
     }
 
     press(&mut app, "tab v [Guarantees]");
-    assert_eq!(lab(&app).panes.side(), None);
+    assert_eq!(lab(&app).panes.side_pane(), None);
 }
 
 #[test]
 fn the_search_finds_each_page_by_its_title() {
     for title in ["Safety and progress", "Possible outcomes", "Past leaders", "Terms and votes"].thin(4) {
         let app = home_lab("raft", &format!("f `{title}` enter"));
-        assert_eq!(app.catalog().get(&lab(&app).panes.title().expect(title)), title);
+        assert_eq!(app.catalog().get(&lab(&app).panes.side_pane_title_key().expect(title)), title);
     }
 }
 

@@ -15,7 +15,7 @@ use synod::tui::action::{LabCommand, UiCommand};
 use synod::tui::lab::context::Context;
 use synod::tui::lab::layout::LabLayout;
 use synod::tui::lab::panes::Target;
-use synod::tui::theme::{Depth, Theme, ThemeName};
+use synod::tui::theme::{ColorDepth, Theme, ThemeName};
 use synod::tui::widgets::paint::to_rect;
 
 /// What is on the map, according to the places that can be clicked.
@@ -39,7 +39,9 @@ pub fn map(app: &mut App, size: (u16, u16)) -> Map {
     app.resize(whole);
     let area = layout(app, whole).map;
     let mut map = Map { area, cards: Vec::new(), labels: Vec::new(), buffer: screen_buffer(app, size) };
-    for (part, command) in app.hit_map.regions.iter().filter(|(part, _)| to_rect(*part).intersects(area)) {
+    for (part, command) in
+        app.hit_map.click_regions.iter().filter(|(part, _)| to_rect(*part).intersects(area))
+    {
         match command {
             Some(UiCommand::SelectNode(node)) => map.cards.push((*node, to_rect(*part))),
             Some(UiCommand::LabCommand(LabCommand::Select(_, Some(Target::Message(id))))) => {
@@ -159,7 +161,7 @@ fn check_labels(app: &App, map: &Map, case: &str) -> usize {
         let word = app.catalog().format(&message.label);
         let name = word.split(['(', '[', ':', '：']).next().unwrap().trim();
         let text = map.text(*label);
-        let is_selected = lab.selection.current_event(&lab.run) == Some(Target::Message(*id));
+        let is_selected = lab.selection.selected_or_next_event(&lab.run) == Some(Target::Message(*id));
         let is_arrow = app.theme.glyphs.arrows.contains(&text.as_str()) || text == app.theme.glyphs.to_self;
         let gist = format!("{}-gist", message.label.key);
         let is_gist =
@@ -176,7 +178,7 @@ fn check_labels(app: &App, map: &Map, case: &str) -> usize {
         let covers = |from, to| map.link(from, to).iter().any(|cell| label.contains(*cell));
         let ends = [message.from, message.to];
         assert!(ends[0] == ends[1] || covers(ends[0], ends[1]), "{case}: {id} is off its line\n{seen}");
-        for other in lab.run.cache().diagram.messages.iter().filter(|other| other.arrives) {
+        for other in lab.run.cache().diagram.messages.iter().filter(|other| other.can_arrive) {
             let is_own = ends.contains(&other.from) && ends.contains(&other.to);
             assert!(is_own || !covers(other.from, other.to), "{case}: {id} covers a line\n{seen}");
         }
@@ -207,7 +209,7 @@ fn no_label_overlaps_anything() {
                 (0..by_tier(1, 6)).map(|_| (120 + random.below(80) as u16, rows + random.below(24) as u16));
             let sizes: Vec<_> = [(160, 48), (120, rows)].into_iter().chain(other_sizes).collect();
             for (index, size) in sizes.into_iter().enumerate() {
-                let depth = [Depth::True, Depth::Sixteen, Depth::None][random.below(3)];
+                let depth = [ColorDepth::True, ColorDepth::Sixteen, ColorDepth::None][random.below(3)];
                 app.theme = Theme::new(ThemeName::Dark, depth, false);
                 let selected = random.pick(&lab(&app).run.facts().messages).map(|flight| flight.message.id());
                 app.screens.lab_mut().unwrap().selection.event = selected.map(Target::Message);
@@ -215,8 +217,8 @@ fn no_label_overlaps_anything() {
                     (ring(&mut app, size), format!("{name} nodes={nodes} seed={seed} {size:?}"));
                 labels += check_labels(&app, &map, &case);
                 let is_labeled = selected.is_none_or(|id| map.labels.iter().any(|(other, _)| *other == id));
-                let is_blocked =
-                    selected.is_some_and(|id| !lab(&app).run.arrives(lab(&app).run.in_flight(id).unwrap()));
+                let is_blocked = selected
+                    .is_some_and(|id| !lab(&app).run.will_arrive(lab(&app).run.in_flight(id).unwrap()));
                 assert!(
                     is_labeled || is_blocked || index > 1,
                     "{case}: the selection has no label\n{}",
@@ -267,7 +269,7 @@ fn each_state_has_its_own_shape_without_color_and_in_ascii() {
     for is_ascii in [false, true] {
         let mut shapes = Vec::new();
         for (mut app, numbers) in [(led(&raft), vec![1, 2, 3, 5]), (opened(&paxos), vec![2])] {
-            app.theme = Theme::new(ThemeName::Dark, Depth::None, is_ascii);
+            app.theme = Theme::new(ThemeName::Dark, ColorDepth::None, is_ascii);
             let map = ring(&mut app, (120, 36));
             for number in numbers {
                 let card = map.cards[number - 1].1;
@@ -375,7 +377,7 @@ fn play(app: &mut App) -> (u64, usize) {
     let mut played = Duration::ZERO;
     let mut frames = Vec::new();
     while played < Duration::from_secs(3) {
-        let time = app.wake_in().unwrap();
+        let time = app.time_to_next_tick().unwrap();
         played += time;
         if app.tick(time) {
             frames.push(map(app, (120, 36)).whole());
@@ -392,7 +394,7 @@ fn messages_glide_during_playback_unless_motion_is_off() {
     let (_, frames) = play(&mut app);
     assert!(frames >= 3 * 15, "{frames}");
     press(&mut app, "p");
-    assert_eq!(app.wake_in(), None);
+    assert_eq!(app.time_to_next_tick(), None);
 
     let mut still = led(&["request n1 a"]);
     still.reduced_motion = true;

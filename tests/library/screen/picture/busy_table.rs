@@ -10,7 +10,7 @@ use synod::i18n::Language;
 use synod::model::overview::RoundState;
 use synod::model::{Datum, NodeFacts, NodeId};
 use synod::session::Session;
-use synod::tui::theme::{Depth, Theme, ThemeName};
+use synod::tui::theme::{ColorDepth, Theme, ThemeName};
 
 /// Five of the logs of Figure 7 in the Raft paper.
 const FIGURE_7: [&str; 3] = [
@@ -22,7 +22,7 @@ const FIGURE_7: [&str; 3] = [
 fn opened(session: Session, language: Language) -> App {
     let mut app = app(session, language);
     app.screens.lab_mut().unwrap().panes.show_timeline(false);
-    app.theme = Theme::new(ThemeName::Dark, Depth::None, false);
+    app.theme = Theme::new(ThemeName::Dark, ColorDepth::None, false);
     app
 }
 
@@ -128,7 +128,7 @@ fn the_marks_and_rounds_of_repairs_agree_with_the_logs() {
             };
             run.apply(&event, &mut |_| {}).unwrap();
             let (history, facts) = (run.history(), run.facts());
-            let shown = overview::between(history, history.cursor(), None, &facts, None);
+            let shown = overview::after_step_from_facts(history, history.cursor(), None, &facts, None);
             let Some(leader) = facts.newest_leader() else { continue };
             let common = |node: NodeId| {
                 facts.nodes[node.index()].log().unwrap().common_prefix_len(&leader.log().unwrap())

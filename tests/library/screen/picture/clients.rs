@@ -55,11 +55,11 @@ fn clients_match_snapshots() {
 fn the_clients_key_toggles_the_clients_pane() {
     let mut app = app(lost(), Language::En);
     press(&mut app, "v [Clients]");
-    assert_eq!(lab(&app).panes.side(), Some(Pane::Clients));
+    assert_eq!(lab(&app).panes.side_pane(), Some(Pane::Clients));
     press(&mut app, "v [Clients]");
-    assert_eq!(lab(&app).panes.side(), None);
+    assert_eq!(lab(&app).panes.side_pane(), None);
     press(&mut app, "v [Clients] esc");
-    assert_eq!(lab(&app).panes.side(), None);
+    assert_eq!(lab(&app).panes.side_pane(), None);
 }
 
 #[test]
@@ -112,7 +112,7 @@ fn a_client_sends_a_request_that_was_not_sent_before() {
         ("two-phase-commit", &[], "n2-=30 n3+=30"),
         ("raft", &[], "x=1"),
     ] {
-        assert_eq!(lab(&app(session(protocol, &[], lines), Language::En)).run.next_value(), next);
+        assert_eq!(lab(&app(session(protocol, &[], lines), Language::En)).run.next_unused_value(), next);
     }
 }
 

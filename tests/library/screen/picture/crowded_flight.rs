@@ -36,7 +36,7 @@ fn the_arrow_keys_reach_every_folded_message_and_it_is_drawn() {
         let Some(Target::Message(id)) = lab(&app).selection.event else { continue };
         let click =
             Some(UiCommand::LabCommand(LabCommand::Select(Pane::InFlight, Some(Target::Message(id)))));
-        assert!(app.hit_map.regions.iter().any(|(_, offered)| *offered == click), "{id} is not drawn");
+        assert!(app.hit_map.click_regions.iter().any(|(_, offered)| *offered == click), "{id} is not drawn");
         waiting.retain(|other| *other != id);
     }
     assert!(waiting.is_empty(), "{waiting:?}");

@@ -42,7 +42,7 @@ fn each_heading_says_what_it_means() {
         press(&mut app, "↓");
     }
     click(&mut app, WIDE, "votedFor");
-    assert_eq!(lab(&app).run.cache().overview.table.columns[lab(&app).panes.heading()].id, "vote");
+    assert_eq!(lab(&app).run.cache().overview.table.columns[lab(&app).panes.selected_heading()].id, "vote");
 }
 
 #[test]
@@ -300,7 +300,7 @@ fn the_lanes_above_the_inspector_keep_a_row_for_its_message() {
     let with_lanes: Vec<_> = layouts.filter(|layout| !layout.map.is_empty()).collect();
     assert!(with_lanes.iter().any(|layout| layout.map.height == 2));
     for layout in with_lanes {
-        assert!(layout.map.height > layout.lanes.clients + layout.lanes.cards, "{layout:?}");
+        assert!(layout.map.height > layout.lane_rows.clients + layout.lane_rows.cards, "{layout:?}");
     }
 }
 

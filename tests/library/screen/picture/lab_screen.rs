@@ -11,7 +11,7 @@ use synod::i18n::Language;
 use synod::model::Activity;
 use synod::storage::settings::Settings;
 use synod::tui::app::{State, update};
-use synod::tui::theme::{Depth, Theme, ThemeName};
+use synod::tui::theme::{ColorDepth, Theme, ThemeName};
 
 /// A new leader replicates an entry while the old one is down with a conflicting log.
 const RAFT: &str = "cluster raft nodes=5; fire n3 election; settle; request n3 x=1; settle; fire n3 heartbeat; \
@@ -163,7 +163,7 @@ fn during_a_run_the_cards_and_the_table_give_up_at_most_a_blank_row() {
         let panes: Vec<_> = app.hit_map.panes.iter().map(|pane| (pane.area.column, pane.area.row)).collect();
         let cards = app
             .hit_map
-            .regions
+            .click_regions
             .iter()
             .filter(|(_, it)| matches!(it, Some(synod::tui::action::UiCommand::SelectNode(_))));
         (panes, cards.map(|(area, _)| *area).collect::<Vec<_>>())
@@ -237,7 +237,7 @@ fn a_long_log_shows_its_newest_entries_and_one_cell_for_a_snapshot() {
 fn every_cluster_is_drawn_in_ascii_at_every_size() {
     for (entry, nodes) in PROTOCOLS.iter().flat_map(|entry| [1, 4, 9].map(|nodes| (entry, nodes))).thin(4) {
         let mut app = opened(&format!("cluster {} nodes={nodes}", entry.profile.name), Language::En);
-        app.theme = Theme::new(ThemeName::Dark, Depth::None, true);
+        app.theme = Theme::new(ThemeName::Dark, ColorDepth::None, true);
         press(&mut app, "n n space");
         for size in [(200, 60), (80, 24), (72, 18), (40, 12)] {
             let seen = rows(&screen_buffer(&app, size)).join("\n");

@@ -15,7 +15,7 @@ use synod::i18n::Language;
 use synod::model::{MessageId, NodeId};
 use synod::tui::action::{LabCommand, UiCommand};
 use synod::tui::lab::panes::{Pane, Target};
-use synod::tui::theme::{Depth, Theme, ThemeName};
+use synod::tui::theme::{ColorDepth, Theme, ThemeName};
 
 const SMALL: (u16, u16) = (80, 24);
 
@@ -55,8 +55,8 @@ fn has_arrow(app: &App, map: &Map, y: u16, message: &ShownMessage) -> bool {
         std::cmp::Ordering::Greater => (1, "◁<"),
     };
 
-    let has_head = is_within(distance, to, if message.arrives { tips } else { "╳x‖=" });
-    let ends_at_wall = !message.arrives && ["╳┃", "┃╳", "x#", "#x"].iter().any(|end| text.contains(end));
+    let has_head = is_within(distance, to, if message.can_arrive { tips } else { "╳x‖=" });
+    let ends_at_wall = !message.can_arrive && ["╳┃", "┃╳", "x#", "#x"].iter().any(|end| text.contains(end));
     is_within(0, from, "●o") && (has_head || ends_at_wall) && has_name(app, &text, message)
 }
 
@@ -179,7 +179,7 @@ pub fn check(app: &App, map: &Map, seen: &mut Seen, case: &str) {
         );
         seen.scrolled += 1;
     }
-    if let Some(Target::Message(selected)) = lab(app).selection.current_event(&lab(app).run) {
+    if let Some(Target::Message(selected)) = lab(app).selection.selected_or_next_event(&lab(app).run) {
         assert!(map.labels.iter().any(|(id, _)| *id == selected), "{selected} is out of view: {case}");
     }
 }
@@ -211,7 +211,7 @@ fn in_random_runs_nothing_overlaps_and_no_message_is_hidden_without_a_count() {
                 let narrow = (40 + random.below(80) as u16, 12 + random.below(40) as u16);
                 let low = (40 + random.below(160) as u16, 12 + random.below(18) as u16);
                 let size = random.one_of(&[SMALL, (40, 12), narrow, low]);
-                let depth = random.one_of(&[Depth::True, Depth::Sixteen, Depth::None]);
+                let depth = random.one_of(&[ColorDepth::True, ColorDepth::Sixteen, ColorDepth::None]);
                 app.theme = Theme::new(ThemeName::Dark, depth, random.below(4) == 0);
 
                 let lab = app.screens.lab_mut().unwrap();
@@ -273,12 +273,15 @@ fn each_message_of_a_shared_row_can_be_clicked_and_dropped() {
     for (y, messages) in rows {
         for message in messages {
             let select = LabCommand::Select(Pane::InFlight, Some(Target::Message(MessageId(message.id))));
-            assert_eq!(app.hit_map.at(lane(&map, message.to), y), Some(&UiCommand::LabCommand(select)));
+            assert_eq!(
+                app.hit_map.command_at(lane(&map, message.to), y),
+                Some(&UiCommand::LabCommand(select))
+            );
         }
     }
 
     press(&mut app, "↓");
-    let Some(Target::Message(selected)) = lab(&app).selection.current_event(&lab(&app).run) else {
+    let Some(Target::Message(selected)) = lab(&app).selection.selected_or_next_event(&lab(&app).run) else {
         panic!("no message is selected")
     };
     press(&mut app, "d");
@@ -292,7 +295,8 @@ fn the_arrow_keys_reach_every_message_even_behind_a_duplicate() {
     let mut unvisited = lab(&app).run.pending_events();
     for _ in 0..unvisited.len() {
         press(&mut app, "↓");
-        unvisited.retain(|target| Some(*target) != lab(&app).selection.current_event(&lab(&app).run));
+        unvisited
+            .retain(|target| Some(*target) != lab(&app).selection.selected_or_next_event(&lab(&app).run));
         let map = map(&mut app, SMALL);
         let is_shaded =
             |row: &Rect| row.positions().any(|at| Some(map.buffer[at].bg) == app.theme.selected.bg);
@@ -319,7 +323,7 @@ fn a_label_travels_along_its_arrow_during_playback() {
         let (behind, ahead) = row.split_once("Append").unwrap();
         assert!(!behind.contains('·') && !ahead.contains('─'), "{row}");
         columns.push(behind.chars().count());
-        let time = app.wake_in().unwrap();
+        let time = app.time_to_next_tick().unwrap();
         app.tick(time);
     }
     assert!(columns.is_sorted() && columns.first() < columns.last(), "{columns:?}");

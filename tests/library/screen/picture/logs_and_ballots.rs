@@ -9,7 +9,7 @@ use ratatui::layout::Rect;
 use synod::i18n::Language;
 use synod::model::overview::Tone;
 use synod::sim::script::LocatedText;
-use synod::tui::theme::{Depth, Theme, ThemeName};
+use synod::tui::theme::{ColorDepth, Theme, ThemeName};
 
 const ELECTED: &str = "cluster raft nodes=5; timeout n1; settle";
 /// X is chosen by n1, n2 and n3, of which only n3 is left.
@@ -240,7 +240,7 @@ fn the_loss_of_a_confirmed_write_is_never_hidden() {
         );
         let language = [Language::En, Language::Zh][random.below(2)];
         let mut app = open(&script, language);
-        app.theme = Theme::new(ThemeName::Dark, Depth::None, random.below(2) == 0);
+        app.theme = Theme::new(ThemeName::Dark, ColorDepth::None, random.below(2) == 0);
 
         let loss = lab(&app).run.cache().overview.table.grid.observations[0].clone();
         let text = language.catalog().format(&loss.text);

@@ -50,7 +50,12 @@ fn assert_rows(app: &mut App, texts: &[&str]) {
 /// The number of arrows in each row that the last key has added to.
 fn new_rows(app: &App) -> Vec<usize> {
     let trail = &lab(app).run.cache().trail;
-    trail.rows.iter().filter(|row| row.is_after(trail.recent_after)).map(|row| row.arrows.len()).collect()
+    trail
+        .rows
+        .iter()
+        .filter(|row| row.has_step_after(trail.recent_after_step))
+        .map(|row| row.arrows.len())
+        .collect()
 }
 
 /// The number of presses of `→` until an expression holds.
@@ -203,7 +208,7 @@ fn the_count_of_rejections_is_that_of_the_run() {
     for _ in 0..12 {
         let first = lab(&app).run.facts().step as usize;
         press(&mut app, "→");
-        let Some(Notice::Report(text)) = &lab(&app).notice else { continue };
+        let Some(Notice::SkippedEventsReport(text)) = &lab(&app).notice else { continue };
 
         let history = lab(&app).run.session().history();
         let mut cluster = history.initial_cluster();
@@ -246,7 +251,7 @@ fn playback_stops_at_every_rejection() {
         // `holds` replays the run, so it is asked only once about each step that playback stops at.
         let shown_step = lab(&app).run.facts().step;
         while lab(&app).run.facts().step == shown_step {
-            assert!(lab(&app).clock.playing);
+            assert!(lab(&app).playback.playing);
             app.tick(Duration::from_millis(200));
         }
         seen.extend((2..=8).filter(|index| holds(&app, &format!("n2.next_index.n5 == {index}"))));

@@ -151,7 +151,8 @@ fn tracker_and_table_agree_with_the_facts() {
                 continue;
             }
             let (history, facts) = (run.history(), run.facts());
-            let overview = overview::between(history, history.cursor(), Some(&before), &facts, None);
+            let overview =
+                overview::after_step_from_facts(history, history.cursor(), Some(&before), &facts, None);
             check_table(&overview, &facts);
             overview.rounds.iter().for_each(|round| check_round(round, &facts));
             counts += overview.rounds.iter().filter_map(count).count();

@@ -7,7 +7,7 @@ use crate::screen::harness::{NARROW, WIDE, render};
 use crate::screen::picture::torn_text::{RAFT_WRITE, from_home};
 use ratatui::style::Modifier;
 use synod::i18n::Language;
-use synod::tui::theme::{Depth, Theme, ThemeName};
+use synod::tui::theme::{ColorDepth, Theme, ThemeName};
 
 fn rows_after(keys: &str, size: (u16, u16)) -> Vec<String> {
     screen(&mut from_home(keys, size, Language::En), size)
@@ -70,7 +70,7 @@ fn a_pane_is_as_long_as_the_menu_beside_it() {
 #[test]
 fn without_colors_the_field_for_a_request_differs_from_the_leader_below_it() {
     let mut state = from_home("↓ ↓ enter →*4 c", NARROW, Language::En);
-    state.theme = Theme::new(ThemeName::Dark, Depth::None, false);
+    state.theme = Theme::new(ThemeName::Dark, ColorDepth::None, false);
     let buffer = render(&mut state);
-    assert!(!buffer[state.hit_map.cursor.unwrap()].modifier.contains(Modifier::REVERSED));
+    assert!(!buffer[state.hit_map.text_cursor.unwrap()].modifier.contains(Modifier::REVERSED));
 }

@@ -3,7 +3,7 @@
 use crate::screen::driver::press;
 use crate::screen::harness::{App, home_lab, rows, screen_buffer, theme};
 use ratatui::style::Color;
-use synod::tui::theme::{Depth, Theme, ThemeName};
+use synod::tui::theme::{ColorDepth, Theme, ThemeName};
 
 /// The color of each occurrence of a text, in reading order.
 fn colors(app: &App, text: &str) -> Vec<Color> {
@@ -32,7 +32,7 @@ fn a_rival_has_one_color_on_its_tracker_card_messages_and_votes() {
 #[test]
 fn the_winner_takes_the_color_of_the_term_until_that_is_undone() {
     let mut app = home_lab("raft", "2 t 4 t → →");
-    let (palette, term) = (theme().colors, theme().term(1));
+    let (palette, term) = (theme().colors, theme().term_style(1));
     assert_eq!(colors(&app, "Election of"), [palette.dim, palette.terms[0]]);
     assert_eq!(colors(&app, "voted n2"), [palette.dim; 2]);
     assert_eq!(Some(colors(&app, "─ RequestVote")[0]), theme().faded(term).fg);
@@ -53,6 +53,6 @@ fn a_third_rival_is_plain_and_so_are_all_with_sixteen_colors() {
     let mut app = home_lab("raft", "2 t 4 t 5 t");
     assert_eq!(colors(&app, "voted n5"), [theme().colors.text]);
 
-    app.theme = Theme::new(ThemeName::Dark, Depth::Sixteen, false);
+    app.theme = Theme::new(ThemeName::Dark, ColorDepth::Sixteen, false);
     assert_eq!(colors(&app, "voted n"), [Color::Reset; 3]);
 }

@@ -4,7 +4,7 @@ use crate::screen::driver::press;
 use crate::screen::harness::{App, app, lab, screen, session};
 use std::assert_matches;
 use synod::explain::why::CausalHistory;
-use synod::explain::why::question::{self, Focus};
+use synod::explain::why::question::{self, ScreenContext};
 use synod::i18n::Language;
 use synod::model::UiText;
 use synod::sim::script::LocatedText;
@@ -55,7 +55,11 @@ fn stall(app: &mut App) -> String {
 fn answer(app: &App, words: &str) -> String {
     let lab = lab(app);
     let history = lab.run.session().history();
-    let focus = Focus { first_step: lab.run.facts().step, node: lab.selection.node, message: None };
+    let focus = ScreenContext {
+        first_explained_step: lab.run.facts().step,
+        selected_node: lab.selection.node,
+        selected_message: None,
+    };
 
     let questions = question::all(history, lab.run.facts(), focus);
     let asked = questions.iter().find(|question| app.catalog().format(&question.text).contains(words));

@@ -82,7 +82,7 @@ fn a_moving_message_is_an_arrowhead_and_no_further_sender() {
     app.key(key("→").unwrap());
 
     let mut broadcasts = Vec::new();
-    while let Some(interval) = app.wake_in() {
+    while let Some(interval) = app.time_to_next_tick() {
         broadcasts
             .extend(lanes(rows(&render(&mut app))).into_iter().filter(|row| row.contains("RequestVote")));
         app.tick(interval);

@@ -198,7 +198,8 @@ fn an_entry_ends_with_the_leaders_mark_and_names_the_reply_where_that_fits() {
     assert!(tracker(&mut app).ends_with("awaits 2 acks ▸ Mark committed"));
     assert!(screen_prose(&mut app, WIDE).contains("awaits 2 acks ▸ Mark committed and reply"));
 
-    let phases: Vec<&str> = lab(&app).tracker().round().unwrap().phases.iter().map(|it| &*it.key).collect();
+    let phases: Vec<&str> =
+        lab(&app).tracker().most_relevant_round().unwrap().phases.iter().map(|it| &*it.key).collect();
     assert_eq!(phases, ["tracker.append", "tracker.replicate", "tracker.commit", "tracker.reply"]);
 
     press(&mut app, "→");

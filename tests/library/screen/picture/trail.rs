@@ -115,7 +115,7 @@ fn assert_shows_ignored_replies(app: &mut App) {
 fn the_replies_to_a_restarted_leader_arrive_in_a_phase_of_their_own_and_keep_their_row() {
     let mut app = home_lab("raft", &format!("{RESTARTED} →"));
     app.key(KeyCode::Right.into());
-    while let Some(interval) = app.wake_in() {
+    while let Some(interval) = app.time_to_next_tick() {
         assert!(narrow_screen(&mut app).contains("success"), "the replies vanish during the animation");
         app.tick(interval);
     }
@@ -129,7 +129,7 @@ fn the_replies_to_a_restarted_leader_arrive_in_a_phase_of_their_own_and_keep_the
 fn playback_shows_the_replies_to_a_restarted_leader() {
     let mut app = home_lab("raft", &format!("{RESTARTED} → f `automatic writes` enter p"));
     while !lab(&app).run.facts().messages.is_empty() {
-        assert!(lab(&app).clock.playing);
+        assert!(lab(&app).playback.playing);
         app.tick(Duration::from_millis(50));
     }
     assert_shows_ignored_replies(&mut app);
@@ -145,7 +145,7 @@ fn a_timeout_that_the_user_has_forced_is_never_folded() {
 fn only_the_rows_of_the_last_key_are_recent() {
     let recent = |app: &App| -> Vec<bool> {
         let trail = &lab(app).run.cache().trail;
-        trail.rows.iter().map(|row| row.is_after(trail.recent_after)).collect()
+        trail.rows.iter().map(|row| row.has_step_after(trail.recent_after_step)).collect()
     };
     let mut app = home_lab("paxos", "→*4");
     assert_eq!(recent(&app), [false, false, true]);

@@ -119,7 +119,7 @@ fn a_message_keeps_its_color_when_its_sender_follows_another_leader() {
     let hue_after = |script: &str| {
         let app = open(script);
         let facts = lab(&app).run.facts();
-        let show = Visibility { terms: false, ..Visibility::all(facts.profile, facts.config.nodes) };
+        let show = Visibility { colors_by_term: false, ..Visibility::all(facts.profile, facts.config.nodes) };
         let reply =
             facts.messages.iter().find(|flight| flight.message.kind().script_name == "append-reply").unwrap();
         ShownMessage::of(&*reply.message, facts, &show).hue

@@ -12,7 +12,7 @@ use synod::i18n::Language;
 use synod::session::describe;
 use synod::tui::lab::Notice;
 use synod::tui::lab::layout::LabLayout;
-use synod::tui::theme::{Depth, Theme, ThemeName};
+use synod::tui::theme::{ColorDepth, Theme, ThemeName};
 use synod::tui::widgets::paint::below;
 
 /// A write that all nodes know to be committed.
@@ -47,13 +47,13 @@ fn four_typical_moments_match_their_snapshots() {
 
 /// Checks that the regions are on the screen and apart.
 pub fn check_regions(it: &LabLayout, screen: Rect, case: &str) {
-    let always = [it.status, it.tracker, it.cluster, it.explanation];
+    let always = [it.status_line, it.round_tracker, it.cluster, it.explanation];
     assert!(always.iter().all(|region| !region.is_empty()), "{case}");
     assert!(always.is_sorted_by_key(|region| region.y), "the words are not below the picture: {case}");
 
     assert!(it.cluster.y < it.logs.y && it.logs.y <= it.explanation.y, "{case}");
 
-    let others = [it.logs, it.inspector, it.algorithm, it.timeline, it.violation, it.hint];
+    let others = [it.logs, it.inspector, it.algorithm, it.timeline, it.violation, it.hint_row];
     let shown: Vec<Rect> = always.into_iter().chain(others).filter(|region| !region.is_empty()).collect();
     for (index, region) in shown.iter().enumerate() {
         assert!(region.bottom() < screen.height && region.right() <= screen.width, "{case}");
@@ -123,9 +123,13 @@ impl Audit {
 
         // A crowded stall notice borrows one row from above the words.
         let is_stalled = matches!(lab(app).notice, Some(Notice::Stall(_)));
-        let borrowed = u16::from(is_stalled && layout.hint.height == 2);
+        let borrowed = u16::from(is_stalled && layout.hint_row.height == 2);
         let explanation = Rect { y: layout.explanation.y + borrowed, ..layout.explanation };
-        let hint = Rect { y: layout.hint.y + borrowed, height: layout.hint.height - borrowed, ..layout.hint };
+        let hint = Rect {
+            y: layout.hint_row.y + borrowed,
+            height: layout.hint_row.height - borrowed,
+            ..layout.hint_row
+        };
 
         // So do words that name messages which the trail lacks, if they need it.
         let names_messages =
@@ -193,8 +197,11 @@ fn in_random_runs_nothing_overlaps_moves_or_is_cut_off() {
 
         let mut app = app(run, random.one_of(&[Language::En, Language::Zh]));
         app.screens.lab_mut().unwrap().panes.show_timeline(false);
-        app.theme =
-            Theme::new(ThemeName::Dark, random.one_of(&[Depth::True, Depth::None]), random.below(4) == 0);
+        app.theme = Theme::new(
+            ThemeName::Dark,
+            random.one_of(&[ColorDepth::True, ColorDepth::None]),
+            random.below(4) == 0,
+        );
         let any_size = (80 + random.below(121) as u16, 24 + random.below(32) as u16);
         let size = random.one_of(&[NARROW, NARROW, (120, 30), any_size]);
 

@@ -19,11 +19,11 @@ const CONDITIONS_OF_GRANTS: [&str; 2] = ["if granted", "if successful"];
 /// The lines of the handlers that ran, each with its text and whether it is ticked.
 fn lines(frame: &Frame<'_>) -> Vec<(LineId, String, bool)> {
     let listing = frame.lab.algorithm.listing(&frame.lab.run);
-    let lines = listing.code.lines().filter(|((handler, _), _)| listing.trace.includes(*handler));
+    let lines = listing.code.lines().filter(|((handler, _), _)| listing.trace.ran_handler(*handler));
     lines
         .map(|(id, line)| {
             let text = Language::En.catalog().get(&listing.code.line_key(line)).to_string();
-            (id, text, listing.trace.marks.iter().any(|mark| mark.line == id))
+            (id, text, listing.trace.executed_lines.iter().any(|mark| mark.line == id))
         })
         .collect()
 }

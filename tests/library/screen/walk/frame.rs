@@ -198,7 +198,7 @@ impl Shown {
         self.words == other.words
             && self.overview == other.overview
             && self.trail.rows == other.trail.rows
-            && self.trail.recent_after == other.trail.recent_after
+            && self.trail.recent_after_step == other.trail.recent_after_step
     }
 }
 
@@ -234,7 +234,7 @@ impl<'a> Frame<'a> {
 
     /// Whether playback has left the words as they were, after heartbeats that changed nothing.
     pub fn keeps_words(&self) -> bool {
-        self.lab.clock.playing
+        self.lab.playback.playing
             && self.before.words == self.lab.run.explanation_texts()
             && self.new_steps().iter().all(|step| step.changes.is_empty())
     }

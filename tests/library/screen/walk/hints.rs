@@ -56,7 +56,7 @@ pub const RULES: &[Rule] = &[
     untidy("Hint: it repeats the keys beside the messages", &[RAFT], |frame| {
         let hint = advice_among(&["hint.election-message"], frame)?;
         let has_keys = frame.shows(frame.layout.map, &"lab.in-flight-keys".into());
-        Some(!has_keys || !frame.shows(frame.layout.hint, hint))
+        Some(!has_keys || !frame.shows(frame.layout.hint_row, hint))
     }),
 ];
 
@@ -104,7 +104,7 @@ fn has_majority(frame: &Frame<'_>) -> Option<bool> {
 fn new_ballot_is_possible(frame: &Frame<'_>) -> Verdict {
     let Some(Notice::Stall(stall)) = &frame.lab.notice else { return None };
     stall.texts().find(|text| has_key(text, "round.not-resent"))?;
-    Some(is_cut(frame.app) || !stall.advice.is_empty())
+    Some(is_cut(frame.app) || !stall.key_advice.is_empty())
 }
 
 fn is_stalled_for_good(frame: &Frame<'_>) -> bool {

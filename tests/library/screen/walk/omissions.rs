@@ -82,7 +82,7 @@ pub fn sentences(frame: &Frame<'_>) -> Vec<UiText> {
 
 /// The words share their rows with the hint, and make way for a notice.
 fn area_of_words(frame: &Frame<'_>) -> Rect {
-    let area = frame.layout.explanation.union(frame.layout.hint);
+    let area = frame.layout.explanation.union(frame.layout.hint_row);
     let is_notice =
         |row: &Rect| row.positions().any(|cell| Some(frame.buffer[cell].fg) == frame.app.theme.warn.fg);
     Rect { height: area.rows().take_while(|row| !is_notice(row)).count() as u16, ..area }
@@ -231,7 +231,7 @@ fn refusals_are_told(frame: &Frame<'_>) -> Verdict {
     // The notice counts the repeated ones that `→` has played on its way to the phase. An undo returns to a screen
     // that had this notice, and says instead what it has taken back.
     let has_count = match &frame.lab.notice {
-        Some(Notice::Report(count)) => frame.shows(frame.buffer.area, count),
+        Some(Notice::SkippedEventsReport(count)) => frame.shows(frame.buffer.area, count),
         Some(Notice::Info(text)) => text.key.starts_with("notice.undone"),
         _ => false,
     };
@@ -267,13 +267,13 @@ fn veto_is_outcome(frame: &Frame<'_>) -> Verdict {
 /// A notice that says more than its keys opens with the title of its round, or with the round's own sentence.
 fn notice_names_round(frame: &Frame<'_>) -> Verdict {
     let Some(Notice::Stall(stall)) = &frame.lab.notice else { return None };
-    let area = frame.layout.explanation.union(frame.layout.hint);
+    let area = frame.layout.explanation.union(frame.layout.hint_row);
     let first = &stall.sentences[0];
     let is_standing =
         ["round.down", "round.cut-off", "round.refused", "round.request-lost", "round.reply-lost"]
             .iter()
             .any(|key| has_key(first, key));
-    (is_standing && !frame.layout.hint.is_empty() && frame.shows(area, first))
+    (is_standing && !frame.layout.hint_row.is_empty() && frame.shows(area, first))
         .then(|| frame.shows(area, &stall.title))
 }
 

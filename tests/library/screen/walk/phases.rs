@@ -23,8 +23,10 @@ fn assert_says(app: &mut App, size: (u16, u16), right: &[&str], wrong: &[&str]) 
 
 fn ticked_lines(app: &App) -> Vec<String> {
     let listing = lab(app).algorithm.listing(&lab(app).run);
-    let ticked =
-        listing.code.lines().filter(|(id, _)| listing.trace.marks.iter().any(|mark| mark.line == *id));
+    let ticked = listing
+        .code
+        .lines()
+        .filter(|(id, _)| listing.trace.executed_lines.iter().any(|mark| mark.line == *id));
     ticked.map(|(_, line)| line.id.clone()).collect()
 }
 
@@ -124,7 +126,7 @@ fn without_a_proposer_the_hint_does_not_blame_the_majority() {
 fn a_crash_of_the_coordinator_does_not_advance_its_transaction() {
     for (keys, phase) in [("→ k", "tracker.prepare"), ("→ k space", "tracker.vote")] {
         let app = lab_of("two-phase-commit", &[], keys);
-        let round = lab(&app).tracker().round().unwrap();
+        let round = lab(&app).tracker().most_relevant_round().unwrap();
         assert_eq!(round.phases[round.current_phase].key, phase);
     }
 }

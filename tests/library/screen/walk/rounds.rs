@@ -144,7 +144,7 @@ fn elections_are_judged(frame: &Frame<'_>) -> Verdict {
 
 /// Each round in the tracker, with its row.
 fn rows<'a>(frame: &Frame<'a>) -> impl Iterator<Item = (&'a TrackedRound, Rect)> + use<'a> {
-    let area = frame.layout.tracker;
+    let area = frame.layout.round_tracker;
     frame.lab.tracker().rounds(area.height).into_iter().zip(area.rows())
 }
 

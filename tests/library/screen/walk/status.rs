@@ -46,7 +46,7 @@ fn epoch_is_leaders(frame: &Frame<'_>) -> Verdict {
     };
     let epochs =
         named(second, name).iter().map(|node| frame.lab.run.facts().nodes[node.index()].status.epoch);
-    Some(epoch == epochs.max()?.into() && frame.shows(frame.layout.status, second))
+    Some(epoch == epochs.max()?.into() && frame.shows(frame.layout.status_line, second))
 }
 
 /// The row that names a partition. One that is a step of the trail has a double line.
@@ -91,7 +91,7 @@ fn preempted(overview: &Overview) -> Vec<Ballot> {
 
 fn tracker_agrees_with_bands(frame: &Frame<'_>) -> Verdict {
     let preempted = preempted(&frame.lab.run.cache().overview);
-    let rows = tracked(frame).zip(frame.layout.tracker.rows());
+    let rows = tracked(frame).zip(frame.layout.round_tracker.rows());
     let of_preempted = rows.filter(|(round, _)| {
         preempted.iter().any(|ballot| argument(&round.title, "ballot") == (*ballot).into())
     });

@@ -16,7 +16,7 @@ use picture::Picture;
 use synod::i18n::Language;
 use synod::tui::action::{LabCommand, UiCommand};
 use synod::tui::app::{State, update};
-use synod::tui::lab::keys::ROWS;
+use synod::tui::lab::keys::ACTION_ROWS;
 use synod::tui::lab::overlay::Overlay;
 
 mod picture;
@@ -71,13 +71,20 @@ pub enum Opening {
 /// Whether a command only shows something, and leaves the run alone.
 fn is_opening(command: &UiCommand) -> bool {
     use LabCommand::{
-        Groups, Links, Logs, Menu, Prompt, Request, ToggleHistory, ToggleMap, TogglePane, TogglePrintedView,
-        ToggleSequence, ToggleTimeline,
+        Menu, OpenLinkMatrix, OpenLogForm, OpenPartitionEditor, OpenPrompt, PromptForRequest, ToggleHistory,
+        ToggleMap, TogglePane, TogglePrintedView, ToggleSequence, ToggleTimeline,
     };
     let UiCommand::LabCommand(action) = command else { return false };
     matches!(
         action,
-        Menu(_) | Prompt(..) | Request | Links | Groups | Logs | TogglePane(_) | TogglePrintedView(_)
+        Menu(_)
+            | OpenPrompt { .. }
+            | PromptForRequest
+            | OpenLinkMatrix
+            | OpenPartitionEditor
+            | OpenLogForm
+            | TogglePane(_)
+            | TogglePrintedView(_)
     ) || matches!(action, ToggleSequence | ToggleMap | ToggleTimeline | ToggleHistory)
 }
 
@@ -100,7 +107,8 @@ pub fn visit(app: &mut App, opening: &Opening, look: impl FnOnce(&mut App)) {
 
 /// Everything that the lab's actions open, and the items of its menus.
 pub fn openings(app: &mut App) -> Vec<Opening> {
-    let mut candidates: Vec<UiCommand> = ROWS.iter().filter_map(|row| row.command(lab(app)).ok()).collect();
+    let mut candidates: Vec<UiCommand> =
+        ACTION_ROWS.iter().filter_map(|row| row.command(lab(app)).ok()).collect();
     let mut commands = Vec::new();
     while let Some(command) = candidates.pop() {
         if !is_opening(&command) || commands.contains(&command) {

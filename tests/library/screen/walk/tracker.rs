@@ -53,7 +53,12 @@ const REQUESTS: [(&str, &str); 6] = [
 ];
 
 pub fn tracked<'a>(frame: &Frame<'a>) -> impl Iterator<Item = &'a TrackedRound> + use<'a> {
-    frame.lab.tracker().rounds(frame.layout.tracker.height).into_iter().filter(|round| round.owner.is_some())
+    frame
+        .lab
+        .tracker()
+        .rounds(frame.layout.round_tracker.height)
+        .into_iter()
+        .filter(|round| round.owner.is_some())
 }
 
 fn all_rounds<'a>(frame: &Frame<'a>) -> impl Iterator<Item = &'a TrackedRound> + use<'a> {
@@ -321,7 +326,7 @@ fn repair_names_all(frame: &Frame<'_>) -> Verdict {
 /// has no answer either.
 fn client_follows_tracker(frame: &Frame<'_>) -> Verdict {
     let facts = frame.lab.run.facts();
-    let round = frame.lab.tracker().round().filter(|round| is_open(round))?;
+    let round = frame.lab.tracker().most_relevant_round().filter(|round| is_open(round))?;
     let node = round.owner?;
     let is_waiting = |request: &Request| matches!(request.status, RequestStatus::Pending);
     let is_tracked = |request: &Request| {
@@ -339,7 +344,7 @@ fn client_follows_tracker(frame: &Frame<'_>) -> Verdict {
     };
     at_node.next().filter(is_unchanged)?;
     let (number, _) = at_node.find(|(_, request)| request.ticket.index > 0 && is_tracked(request))?;
-    let (shown, _) = frame.lab.client_at(node, frame.app.catalog())?;
+    let (shown, _) = frame.lab.client_status_at(node, frame.app.catalog())?;
     let has_no_answer =
         |request: &Request| matches!(request.status, RequestStatus::Pending | RequestStatus::Unknown);
     let is_ahead_in_queue = shown <= number && facts.clients.get(shown - 1).is_some_and(has_no_answer);

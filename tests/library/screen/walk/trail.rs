@@ -82,7 +82,7 @@ pub fn is_out_of_reach(number: u64, frame: &Frame<'_>) -> bool {
     let rows = &frame.lab.run.cache().trail.rows;
     let is_above_top = rows.len() >= 48 && number < rows[16].steps[0];
     let next = rows.iter().find(|row| row.steps[0] > number);
-    is_above_top || next.is_some_and(|row| row.earlier_timeouts > 0)
+    is_above_top || next.is_some_and(|row| row.omitted_timeouts > 0)
 }
 
 fn changes_are_drawn(frame: &Frame<'_>) -> Verdict {
@@ -93,7 +93,7 @@ fn changes_are_drawn(frame: &Frame<'_>) -> Verdict {
 
 /// The bright rows claim to be the work of the last key.
 pub fn brightness_is_true(frame: &Frame<'_>) -> Verdict {
-    let is_bright = |number| number > frame.lab.run.cache().trail.recent_after;
+    let is_bright = |number| number > frame.lab.run.cache().trail.recent_after_step;
     let changes = frame.steps.iter().filter(|raw| !raw.changes.is_empty());
     each(changes, |raw| is_bright(raw.step.number) == (raw.step.number > frame.before.facts.step))
 }
@@ -124,7 +124,7 @@ fn broadcasts_are_whole(frame: &Frame<'_>) -> Verdict {
         let has_mark = |index: &usize| rows[*index].arrows.iter().any(|it| it.message.id == message.id().0);
         let was_down = || was_down_at(message.to(), message.sent_in_step(), frame);
         let is_dead = |index: &usize| {
-            raw.delivered().is_none() && rows[*index].down.contains(message.to()) && was_down()
+            raw.delivered().is_none() && rows[*index].down_nodes.contains(message.to()) && was_down()
         };
         indexes.iter().any(has_mark) || indexes.iter().any(is_dead) || is_out_of_reach(raw.step.number, frame)
     })
@@ -137,7 +137,7 @@ fn causes_do_not_seem_lost(frame: &Frame<'_>) -> Verdict {
     let verdicts = drawn(frame).into_iter().filter_map(|(raw, row)| {
         let cause = raw.delivered()?.sent_in_step();
         let cause_row = &rows[*places.get(&cause)?];
-        let down = cause_row.down.intersection(rows[row].down);
+        let down = cause_row.down_nodes.intersection(rows[row].down_nodes);
         if frame.step(cause).message().is_some() || down.is_empty() {
             return None;
         }
@@ -267,7 +267,7 @@ fn ends_in_value(text: &str, frame: &Frame<'_>) -> bool {
 
 /// The lanes of more than five nodes may be too close for any label, and so may the walls of a partition.
 fn arrows_stay_arrows(frame: &Frame<'_>) -> Verdict {
-    let has_wall = frame.lab.run.cache().trail.rows.iter().any(|row| row.groups.len() > 1);
+    let has_wall = frame.lab.run.cache().trail.rows.iter().any(|row| row.partition_groups.len() > 1);
     let has_room = frame.lab.run.facts().nodes.len() <= 5 && !has_wall;
     has_room.then(|| written_row(&frame.text(frame.layout.map)).is_none())
 }
@@ -276,14 +276,14 @@ fn heartbeat_timer_waits(frame: &Frame<'_>) -> Verdict {
     let lab = frame.lab;
     let is_unhindered =
         lab.run.facts().slow_links.is_empty() && lab.run.session().cluster().loss_percent() == 0;
-    let has_message = lab.run.facts().messages.iter().any(|flight| lab.run.arrives(flight));
+    let has_message = lab.run.facts().messages.iter().any(|flight| lab.run.will_arrive(flight));
     let has_recorded_future =
         Timeline::of(lab.run.session().history()).moment(lab.run.facts().step + 1).is_some();
     if !is_unhindered || !has_message || lab.selection.event.is_some() || has_recorded_future {
         return None;
     }
 
-    let selected = lab.run.event(lab.selection.current_event(&lab.run)?)?;
+    let selected = lab.run.event_for(lab.selection.selected_or_next_event(&lab.run)?)?;
     Some(!matches!(selected, Event::Timeout(_, timer, _) if timer.is_heartbeat))
 }
 
@@ -304,7 +304,8 @@ struct RowResult<'a> {
 
 /// The results that name acting nodes. That a value is chosen names none.
 fn results<'a>(frame: &'a Frame<'a>) -> impl Iterator<Item = RowResult<'a>> {
-    let rows = frame.lab.run.cache().trail.rows.iter().filter(|row| row.is_after(frame.before.facts.step));
+    let rows =
+        frame.lab.run.cache().trail.rows.iter().filter(|row| row.has_step_after(frame.before.facts.step));
     rows.filter_map(|row| {
         let text = row.result_text()?;
         let steps = row.steps.iter().map(|number| frame.step(*number));
@@ -422,7 +423,8 @@ pub fn is_drawn_or_implied(raw: &RawStep, frame: &Frame<'_>) -> bool {
     frame.lab.run.cache().trail.rows.iter().any(|row| {
         let is_implied = |lost: &dyn AnyEnvelope| {
             let mut messages = row.steps.iter().filter_map(|step| frame.step(*step).message());
-            row.down.contains(lost.to()) && messages.any(|other| other.sent_in_step() == lost.sent_in_step())
+            row.down_nodes.contains(lost.to())
+                && messages.any(|other| other.sent_in_step() == lost.sent_in_step())
         };
         row.steps.contains(&raw.step.number) || raw.message().is_some_and(is_implied)
     })

@@ -87,7 +87,7 @@ impl User {
     /// Lets playback take its next step or phase.
     pub fn watch(&mut self) {
         let before = Shown::by(lab(&self.app));
-        while lab(&self.app).clock.playing && lab(&self.app).run.facts().step == before.facts.step {
+        while lab(&self.app).playback.playing && lab(&self.app).run.facts().step == before.facts.step {
             self.app.tick(Duration::from_millis(50));
         }
         self.check_move_from(before);
@@ -117,7 +117,7 @@ impl User {
         self.run.follow(lab(&self.app).run.session().history());
 
         // A violation stops a phase. The key that finishes it tells of the whole phase.
-        let began = lab(&self.app).run.cache().trail.recent_after;
+        let began = lab(&self.app).run.cache().trail.recent_after_step;
         let is_interruption = |shown: &&Shown| {
             began < shown.facts.step
                 && shown.facts.safety.violations.iter().any(|it| it.step == shown.facts.step)
@@ -155,7 +155,7 @@ impl User {
         let advice: String = texts.iter().map(|text| Language::En.catalog().format(text) + " ").collect();
         let keys = keys_in(&advice.replace('`', "")).join(" ");
 
-        let is_busy = lab.run.facts().messages.iter().any(|flight| lab.run.arrives(flight));
+        let is_busy = lab.run.facts().messages.iter().any(|flight| lab.run.will_arrive(flight));
         let leaves_run = ["b", "N", "w", "u", "g"].contains(&keys.as_str());
         if is_busy || leaves_run {
             return self.press("→");

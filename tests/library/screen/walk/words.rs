@@ -7,7 +7,7 @@ use super::rule::{
 };
 use crate::screen::harness::unframed;
 use ratatui::layout::Rect;
-use synod::explain::why::question::Part;
+use synod::explain::why::question::AnswerPart;
 use synod::model::{Datum, Event, NodeFacts, UiText};
 use synod::tui::action::{LabCommand, MenuKind, UiCommand};
 use synod::tui::lab::overlay::menu::Menu;
@@ -121,10 +121,10 @@ fn algorithm_follows_words(frame: &Frame<'_>) -> Verdict {
     let facts = frame.lab.run.facts();
     Some(steps_behind(outcome, frame).iter().any(|raw| {
         let expected = listing.code.trace(&raw.step, facts.profile, &facts.config);
-        expected.handler == listing.trace.handler
-            && expected.marks.iter().map(|mark| (mark.line, &mark.values)).eq(listing
+        expected.handler_index == listing.trace.handler_index
+            && expected.executed_lines.iter().map(|mark| (mark.line, &mark.values)).eq(listing
                 .trace
-                .marks
+                .executed_lines
                 .iter()
                 .map(|mark| (mark.line, &mark.values)))
     }))
@@ -132,7 +132,8 @@ fn algorithm_follows_words(frame: &Frame<'_>) -> Verdict {
 
 /// The title that the algorithm pane must have, if it is open and some lines have run.
 fn algorithm_title(frame: &Frame<'_>) -> Option<UiText> {
-    if frame.layout.algorithm.is_empty() || frame.lab.algorithm.listing(&frame.lab.run).trace.marks.is_empty()
+    if frame.layout.algorithm.is_empty()
+        || frame.lab.algorithm.listing(&frame.lab.run).trace.executed_lines.is_empty()
     {
         return None;
     }
@@ -173,8 +174,8 @@ fn questions_follow_words(frame: &Frame<'_>) -> Verdict {
         return Some(false);
     };
     // One question covers all nodes that it can be asked about, whichever sentence names them.
-    let actions = question.parts.iter().filter_map(|part| match part {
-        Part::Action { step, .. } => Some(*step),
+    let actions = question.answer_parts.iter().filter_map(|part| match part {
+        AnswerPart::WhyAction { step, .. } => Some(*step),
         _ => None,
     });
     actions.map(is_behind).reduce(|any, one| any || one)

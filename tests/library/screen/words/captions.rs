@@ -88,14 +88,14 @@ fn an_experiment_has_no_caption_and_rewinding_returns_to_the_script() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_reload_keeps_the_captions() {
     let mut app = open(BRANCHES);
-    let link = address::of(&app);
+    let link = address::current_address(&app);
     let mut reloaded = home_lab("raft", "");
     address::open(&mut reloaded, &link);
-    assert_eq!(address::of(&reloaded), link);
+    assert_eq!(address::current_address(&reloaded), link);
     assert_eq!(lecture(&mut reloaded, BRANCHES, "→"), lecture(&mut app, BRANCHES, "→"));
 
     address::open(&mut reloaded, "lab=cluster raft\n# caption=[0,1,99,\"Beyond the run.\"]");
-    assert!(!address::of(&reloaded).contains("Beyond"));
+    assert!(!address::current_address(&reloaded).contains("Beyond"));
 }
 
 #[test]

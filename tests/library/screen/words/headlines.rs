@@ -65,7 +65,7 @@ fn idle_heartbeats_play_on_under_the_last_headline() {
     app.perform("writes");
     press(&mut app, "p");
     assert!(headline_times(&mut app, 10).is_empty());
-    assert!(lab(&app).clock.playing && lab(&app).run.facts().step > 50);
+    assert!(lab(&app).playback.playing && lab(&app).run.facts().step > 50);
 }
 
 #[test]
@@ -116,7 +116,7 @@ fn sentences_name_links_and_messages_in_words() {
 fn the_messages_of_a_phase_travel_together() {
     let mut app = five_node_lab("paxos", "p");
     headline_times(&mut app, 1);
-    let motion = lab(&app).motion().unwrap();
+    let motion = lab(&app).flight_animation().unwrap();
     let progress: Vec<_> =
         lab(&app).run.facts().messages.iter().map(|flight| motion.progress(flight.message.id())).collect();
     assert_eq!(progress, [Some(0.5); 5]);

@@ -13,7 +13,7 @@ use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
 use synod::model::{Datum, Event, NodeId, UiText};
 use synod::tui::app::bindings::binding;
-use synod::tui::lab::keys::{self, ROWS};
+use synod::tui::lab::keys::{self, ACTION_ROWS};
 
 fn value(hint: &UiText, name: &str) -> Option<Datum> {
     hint.arguments.iter().find(|(known, _)| *known == name).map(|(_, value)| value.clone())
@@ -40,10 +40,13 @@ fn follow(app: &mut App) -> String {
     if let Some(digit) = named.iter().find(|key| key.len() == 1 && key.parse::<u8>().is_ok()) {
         press(app, digit);
     }
-    for label in ROWS.iter().filter_map(|row| row.label()).filter(|label| named.contains(label)) {
+    for label in ACTION_ROWS.iter().filter_map(|row| row.key_label()).filter(|label| named.contains(label)) {
         // After `c` or `x`, `enter` belongs to the prompt or the menu.
         let is_in_prompt = label == "enter" && (named.contains(&"c") || named.contains(&"x"));
-        assert!(is_in_prompt || binding(app, keys::key(label).0).is_some(), "{label} does nothing: {text}");
+        assert!(
+            is_in_prompt || binding(app, keys::key_by_label(label).0).is_some(),
+            "{label} does nothing: {text}"
+        );
     }
 
     let name = hint.key.strip_prefix("hint.").unwrap_or("conclusion");
@@ -99,7 +102,7 @@ fn check_promise(name: &str, hint: &UiText, app: &mut App) {
         }
         "playing-recorded" => {
             press(app, "p");
-            assert!(!lab(app).clock.playing);
+            assert!(!lab(app).playback.playing);
         }
         "election-message" => {
             press(app, "d");

@@ -3,7 +3,7 @@
 use crate::screen::driver::press;
 use crate::screen::harness::{app, five_node_lab, home_lab, lab, record_deliveries, screen, session};
 use synod::explain::why::CausalHistory;
-use synod::explain::why::question::{self, Focus};
+use synod::explain::why::question::{self, ScreenContext};
 use synod::i18n::Language;
 
 /// The leader n1 is cut off with x=2 in slot 2, and n2 has just learned that x=3 is chosen there.
@@ -107,7 +107,11 @@ fn a_transaction_with_two_outcomes_is_not_done() {
 fn answers(protocol: &str, bugs: &[&str], script: &str) -> String {
     let session = session(protocol, bugs, &script.split("; ").collect::<Vec<_>>());
     let facts = session.cluster().facts();
-    let focus = Focus { first_step: facts.step, node: facts.nodes[0].id, message: None };
+    let focus = ScreenContext {
+        first_explained_step: facts.step,
+        selected_node: facts.nodes[0].id,
+        selected_message: None,
+    };
 
     let mut lines = Vec::new();
     for question in question::all(session.history(), &facts, focus) {

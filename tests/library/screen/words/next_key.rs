@@ -82,7 +82,7 @@ fn the_header_names_a_branch_once_the_user_works_with_branches() {
     let header = |app: &mut App| screen(app, WIDE).lines().next().unwrap().to_string();
     for (protocol, keys) in [("raft", "→ k u"), ("raft", "→ → ← k u u u"), ("paxos", "N 5 5 k")] {
         let mut app = home_lab(protocol, keys);
-        let name = lab(&app).run.branch();
+        let name = lab(&app).run.branch_name();
         assert!(lab(&app).run.session().history().branches().len() > 1, "{keys}");
         assert!(!header(&mut app).contains(&name), "{keys}");
     }
@@ -140,7 +140,7 @@ fn esc_is_labeled_home_only_if_it_leads_to_the_main_list() {
 
         press_without_frames(&mut app, "esc");
         assert!(app.is_home(), "{keys}");
-        let is_main_list = app.home.open.is_none() && app.home.filter.is_none();
+        let is_main_list = app.home.open_section_name.is_none() && app.home.search.is_none();
         assert!(footer.contains(if is_main_list { "esc home" } else { "esc close" }), "{keys}: {footer}");
     }
 }

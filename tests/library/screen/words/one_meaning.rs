@@ -16,7 +16,7 @@ fn assert_says(app: &mut App, right: &str, wrong: &str) {
 }
 
 fn page(id: &str, task: &str, keys: &str, language: Language) -> App {
-    App(lesson_after(id, lesson(id).unwrap().task(task).unwrap(), keys, language))
+    App(lesson_after(id, lesson(id).unwrap().task_index(task).unwrap(), keys, language))
 }
 
 /// Texts about two-phase commit name a transaction. The rules of Raft in general, and the verdicts on other

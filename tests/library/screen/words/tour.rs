@@ -39,7 +39,7 @@ fn follow(app: &mut App) -> String {
             return format!("{} {}", actions(app).join(" "), keys[0]);
         }
         let before = lab(app).run.facts().clone();
-        let is_moving = before.messages.iter().any(|flight| lab(app).run.arrives(flight));
+        let is_moving = before.messages.iter().any(|flight| lab(app).run.will_arrive(flight));
         assert!(keys == ["→"] || !is_moving, "the hint comes early: {seen:#?}");
 
         press(app, &keys.join(" "));

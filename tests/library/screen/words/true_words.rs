@@ -63,7 +63,7 @@ fn a_rejection_lasts_for_one_key() {
 #[test]
 fn the_client_of_an_aborted_transaction_stays() {
     let app = played("cluster two-phase-commit; kill n2; request n1 n2-=30 n3+=30; run 1s", "");
-    let (_, text) = lab(&app).client_at(NodeId::FIRST, app.catalog()).unwrap();
+    let (_, text) = lab(&app).client_status_at(NodeId::FIRST, app.catalog()).unwrap();
     assert!(text.key.starts_with("clients.refused"), "{text:?}");
 }
 
@@ -126,7 +126,7 @@ fn a_no_op_in_a_gap_is_called_a_choice() {
 fn a_read_shows_its_value_however_it_is_asked_for() {
     for keys in ["c `read y` enter", "f `read` enter enter"].thin(2) {
         let app = played(&format!("{ELECTED}; write n1 y=7; settle"), &format!("{keys} `:settle` enter"));
-        let (_, text) = lab(&app).client_at(NodeId::FIRST, app.catalog()).unwrap();
+        let (_, text) = lab(&app).client_status_at(NodeId::FIRST, app.catalog()).unwrap();
         assert!(text.key == "clients.got" && app.catalog().format(&text).contains('7'), "{keys}: {text:?}");
     }
 }

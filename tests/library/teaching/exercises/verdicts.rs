@@ -10,18 +10,18 @@ const RUNS: &str = include_str!("../../../fixtures/exercise-verdicts.txt");
 fn judge(place: &str, commands: &str) -> String {
     let (id, task) = place.split_once('/').unwrap();
     let mut runner = open(&lesson(id).unwrap(), task);
-    let result = commands.split("; ").try_for_each(|line| runner.act(line, &mut |_| {}));
+    let result = commands.split("; ").try_for_each(|line| runner.run_command(line, &mut |_| {}));
 
     let attempt = &runner.learner_run().unwrap().attempt;
     let verdict = match result.map_err(|stop| format!("{stop:?}")) {
         Err(stop) if stop.contains("lesson.not-allowed") => "refused",
         Err(stop) => return stop,
-        Ok(()) if attempt.reached.is_some() => "won",
+        Ok(()) if attempt.solved_after_events.is_some() => "won",
         Ok(()) if attempt.is_lost => "lost",
         Ok(()) => "open",
     };
     let marks: String =
-        runner.conditions().iter().map(|(_, is_met)| if *is_met { '✓' } else { '○' }).collect();
+        runner.conditions_with_status().iter().map(|(_, is_met)| if *is_met { '✓' } else { '○' }).collect();
     format!("{verdict} {marks}")
 }
 

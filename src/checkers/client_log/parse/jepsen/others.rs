@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 /// A field of an event, other than those of an [`Event`].
 pub(super) struct OtherField<'a> {
     pub name: &'a str,
-    pub form: &'a str,
+    pub raw_value: &'a str,
 }
 
 /// Invocations and replies are two tables, since an operation may have a field in only one, or the same ID in both.
@@ -32,7 +32,7 @@ impl<'a> OtherFields<'a> {
 
     pub(super) fn assumptions(&self) -> Vec<Assumption> {
         let names: BTreeSet<&str> = self.invocations.doubted().chain(self.replies.doubted()).collect();
-        names.into_iter().map(|name| Assumption::Field(name.into())).collect()
+        names.into_iter().map(|name| Assumption::IgnoredField(name.into())).collect()
     }
 }
 
@@ -51,11 +51,11 @@ struct TableColumn<'a> {
 impl<'a> Table<'a> {
     fn add(&mut self, process: &'a str, fields: &[OtherField<'a>]) {
         self.event_count += 1;
-        for field in fields.iter().filter(|field| field.form != "nil") {
+        for field in fields.iter().filter(|field| field.raw_value != "nil") {
             let new_column = || TableColumn { event_count: 0, contents: Contents::new(field.name) };
             let column = self.columns.entry(field.name).or_insert_with(new_column);
             column.event_count += 1;
-            column.contents.add(process, field.form);
+            column.contents.add(process, field.raw_value);
         }
     }
 

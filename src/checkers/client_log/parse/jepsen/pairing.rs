@@ -34,12 +34,13 @@ impl<'a> Event<'a> {
             return Ok(self);
         }
         let form = self.required_value()?;
-        let (key, value) = pair(form).ok_or(Problem { key: "linearizable.key-pair", at: form })?;
+        let (key, value) =
+            pair(form).ok_or(Problem { message_key: "linearizable.key-pair", source: form })?;
         Ok(Event { key: Some(key), value: Some(value), ..self })
     }
 
     fn required_value(self) -> Parsed<'a, &'a str> {
-        self.value.ok_or(Problem { key: "linearizable.no-value", at: self.function })
+        self.value.ok_or(Problem { message_key: "linearizable.no-value", source: self.function })
     }
 }
 
@@ -102,19 +103,19 @@ impl<'a> Pairing<'a> {
         match name(event.kind) {
             "invoke" => self.invoke(event, time),
             "ok" | "fail" | "info" => self.complete(event, time),
-            _ => Err(Problem { key: "linearizable.type", at: event.kind }),
+            _ => Err(Problem { message_key: "linearizable.type", source: event.kind }),
         }
     }
 
     fn invoke(&mut self, event: Event<'a>, time: u64) -> Parsed<'a, ()> {
         let Some(function) = Function::of(event.function) else {
-            return Err(Problem { key: "linearizable.function", at: event.function });
+            return Err(Problem { message_key: "linearizable.function", source: event.function });
         };
         if self.waiting.contains_key(event.process) {
-            return Err(Problem { key: "linearizable.still-waiting", at: event.process });
+            return Err(Problem { message_key: "linearizable.still-waiting", source: event.process });
         }
         if self.invocations.len() == MAX_OPERATIONS {
-            return Err(Problem { key: "linearizable.too-long", at: event.process });
+            return Err(Problem { message_key: "linearizable.too-long", source: event.process });
         }
 
         self.waiting.insert(event.process, self.invocations.len());
@@ -124,11 +125,11 @@ impl<'a> Pairing<'a> {
 
     fn complete(&mut self, event: Event<'a>, time: u64) -> Parsed<'a, ()> {
         let Some(index) = self.waiting.remove(event.process) else {
-            return Err(Problem { key: "linearizable.not-invoked", at: event.process });
+            return Err(Problem { message_key: "linearizable.not-invoked", source: event.process });
         };
         let invocation = &mut self.invocations[index];
         if invocation.event.function != event.function {
-            return Err(Problem { key: "linearizable.mismatch", at: event.function });
+            return Err(Problem { message_key: "linearizable.mismatch", source: event.function });
         }
 
         invocation.completion = Some(Completion { event, time });
@@ -233,19 +234,19 @@ fn read_result<'a>(request: Event<'a>, reply: Event<'a>) -> Parsed<'a, Action> {
     if let Some(key) = reply.key
         && request.key.map(edn::value) != Some(edn::value(key))
     {
-        return Err(Problem { key: "linearizable.mismatch", at: key });
+        return Err(Problem { message_key: "linearizable.mismatch", source: key });
     }
     Ok(Action::Read(reply.value.and_then(undecoded)))
 }
 
 fn read_append(form: &str) -> Parsed<'_, Action> {
-    let text = undecoded(form).ok_or(Problem { key: "linearizable.append-nil", at: form })?;
+    let text = undecoded(form).ok_or(Problem { message_key: "linearizable.append-nil", source: form })?;
     Ok(Action::Append(text))
 }
 
 /// Reads `[expected new]`.
 fn read_cas(form: &str) -> Parsed<'_, Action> {
-    let (expected, new) = pair(form).ok_or(Problem { key: "linearizable.cas-pair", at: form })?;
+    let (expected, new) = pair(form).ok_or(Problem { message_key: "linearizable.cas-pair", source: form })?;
     Ok(successful_cas(expected, new))
 }
 
@@ -257,8 +258,8 @@ fn successful_cas(expected: &str, new: &str) -> Action {
 /// Reads the steps of a transaction, such as `[[:r :x 1] [:w :y 2]]`.
 fn read_transaction(form: &str) -> Parsed<'_, Action> {
     let mut steps = Vec::new();
-    for step in elements(form).ok_or(Problem { key: "linearizable.transaction", at: form })? {
-        steps.push(read_step(step).ok_or(Problem { key: "linearizable.transaction", at: step })?);
+    for step in elements(form).ok_or(Problem { message_key: "linearizable.transaction", source: form })? {
+        steps.push(read_step(step).ok_or(Problem { message_key: "linearizable.transaction", source: step })?);
     }
     Ok(Action::Transaction(steps))
 }

@@ -4,7 +4,7 @@
 //! of a mark stands beside it, on a side where it touches no lane and no wall.
 
 use crate::diagram::export::canvas::{Anchor, text_width};
-use crate::diagram::export::phases::{Shapes, Subject};
+use crate::diagram::export::phases::{LabelTarget, Shapes};
 use std::ops::Range;
 
 /// The width of a column beside a lane or a wall, where marks stand side by side.
@@ -27,7 +27,7 @@ const MAX_PITCH: f32 = 240.0;
 /// The horizontal positions of the lanes.
 #[derive(Clone, Copy)]
 pub(super) struct Grid {
-    pub first_lane: f32,
+    pub first_lane_x: f32,
     lanes: usize,
     /// The distance between two lanes, in pixels and in columns.
     pitch: f32,
@@ -37,22 +37,22 @@ pub(super) struct Grid {
 pub(super) struct PlacedLabel<'a> {
     pub text: &'a str,
     /// The room that is kept for it. A text is narrower than that, so it moves up to its anchor.
-    pub extent: Range<f32>,
+    pub x_range: Range<f32>,
     pub anchor: Anchor,
     /// How far it is above the middle of its row.
-    pub lift: f32,
+    pub height_above_row: f32,
 }
 
 impl<'a> PlacedLabel<'a> {
-    fn new(text: &'a str, x: f32, anchor: Anchor, lift: f32) -> PlacedLabel<'a> {
+    fn new(text: &'a str, x: f32, anchor: Anchor, height_above_row: f32) -> PlacedLabel<'a> {
         let width = text_width(text);
         let start = x - width * share_before(anchor);
-        PlacedLabel { text, extent: start..start + width, anchor, lift }
+        PlacedLabel { text, x_range: start..start + width, anchor, height_above_row }
     }
 
     /// The position of its anchor.
     pub fn x(&self) -> f32 {
-        self.extent.start + length(&self.extent) * share_before(self.anchor)
+        self.x_range.start + length(&self.x_range) * share_before(self.anchor)
     }
 }
 
@@ -60,11 +60,11 @@ impl Grid {
     /// A grid whose first lane is at 0.
     pub fn new(lanes: usize, pitch_columns: usize, least_pitch: f32) -> Grid {
         let usual_pitch = (LANES_WIDTH / (lanes - 1).max(1) as f32).clamp(MIN_PITCH, MAX_PITCH);
-        Grid { first_lane: 0.0, lanes, pitch: usual_pitch.max(least_pitch), pitch_columns }
+        Grid { first_lane_x: 0.0, lanes, pitch: usual_pitch.max(least_pitch), pitch_columns }
     }
 
-    pub fn lane(self, index: usize) -> f32 {
-        self.first_lane + self.pitch * index as f32
+    pub fn lane_x(self, index: usize) -> f32 {
+        self.first_lane_x + self.pitch * index as f32
     }
 
     /// The number of half pitches from the left edge to the lane or wall that is nearest to a column.
@@ -73,26 +73,28 @@ impl Grid {
     }
 
     /// The position of that lane or wall.
-    pub fn nearest_line(self, column: u16) -> f32 {
-        self.first_lane + (self.half_pitches(column) - 1.0) * self.pitch / 2.0
+    pub fn nearest_lane_or_wall_x(self, column: u16) -> f32 {
+        self.first_lane_x + (self.half_pitches(column) - 1.0) * self.pitch / 2.0
     }
 
     /// The position of a column that is on or beside a lane or a wall.
-    pub fn x(self, column: u16) -> f32 {
+    pub fn column_x(self, column: u16) -> f32 {
         let offset = f32::from(column) - self.half_pitches(column) * self.pitch_columns as f32 / 2.0;
-        self.nearest_line(column) + offset * MARK_WIDTH
+        self.nearest_lane_or_wall_x(column) + offset * MARK_WIDTH
     }
 
     /// The best form of a row's label that has room, or else its last one. `None` if it has no label.
     pub fn place_label(self, shapes: &Shapes) -> Option<PlacedLabel<'_>> {
-        match shapes.subject {
-            Subject::Arrows { left, hub, right } => {
-                self.above_arrows(shapes, self.x(left)..self.x(right), self.x(hub))
-            }
-            Subject::Node(column) => self.beside_marks(shapes, self.x(column)),
-            Subject::Cluster => {
-                let middle = self.lane(0).midpoint(self.lane(self.lanes - 1));
-                Some(PlacedLabel::new(shapes.labels.first()?, middle, Anchor::Middle, 0.0))
+        match shapes.label_target {
+            LabelTarget::Arrows { left, common_end, right } => self.above_arrows(
+                shapes,
+                self.column_x(left)..self.column_x(right),
+                self.column_x(common_end),
+            ),
+            LabelTarget::Node { column } => self.beside_marks(shapes, self.column_x(column)),
+            LabelTarget::Cluster => {
+                let middle = self.lane_x(0).midpoint(self.lane_x(self.lanes - 1));
+                Some(PlacedLabel::new(shapes.label_forms.first()?, middle, Anchor::Middle, 0.0))
             }
         }
     }
@@ -118,9 +120,9 @@ impl Grid {
     }
 
     fn beside_marks(self, shapes: &Shapes, lane: f32) -> Option<PlacedLabel<'_>> {
-        let marks = shapes.symbols.keys().map(|column| self.x(*column));
+        let marks = shapes.symbols.keys().map(|column| self.column_x(*column));
         let taken = marks.clone().fold(lane, f32::min) - LABEL_GAP..marks.fold(lane, f32::max) + LABEL_GAP;
-        let lanes = (0..self.lanes).map(|index| self.lane(index));
+        let lanes = (0..self.lanes).map(|index| self.lane_x(index));
         let free = free_range(&taken, lanes.chain(self.walls(shapes)));
         let (room_left, room_right) = (taken.start - free.start, free.end - taken.end);
 
@@ -136,7 +138,7 @@ impl Grid {
     }
 
     fn walls(self, shapes: &Shapes) -> impl Iterator<Item = f32> {
-        shapes.walls.iter().map(move |wall| self.x(*wall))
+        shapes.partition_wall_columns.iter().map(move |wall| self.column_x(*wall))
     }
 }
 
@@ -144,17 +146,18 @@ impl Grid {
 pub(super) fn separate_labels(labels: &mut [Option<PlacedLabel<'_>>], row_height: f32) {
     for row in (1..labels.len()).rev() {
         if let [Some(upper), Some(lower)] = &mut labels[row - 1..=row]
-            && upper.extent.start < lower.extent.end
-            && lower.extent.start < upper.extent.end
+            && upper.x_range.start < lower.x_range.end
+            && lower.x_range.start < upper.x_range.end
         {
-            upper.lift = upper.lift.max(lower.lift + LINE_HEIGHT - row_height);
+            upper.height_above_row =
+                upper.height_above_row.max(lower.height_above_row + LINE_HEIGHT - row_height);
         }
     }
 }
 
 fn fitting_form(shapes: &Shapes, room: f32) -> Option<&str> {
-    let fitting = shapes.labels.iter().find(|form| text_width(form) <= room);
-    fitting.or(shapes.labels.last()).map(String::as_str)
+    let fitting = shapes.label_forms.iter().find(|form| text_width(form) <= room);
+    fitting.or(shapes.label_forms.last()).map(String::as_str)
 }
 
 /// Widens a range up to the nearest of these lines on each side. Without one, it is endless there.

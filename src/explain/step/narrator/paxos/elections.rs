@@ -16,6 +16,6 @@ pub(super) fn refine(description: &mut StepDescription) {
         && let Some(heartbeat) = description.action_mut(&HEAR_LEADER)
     {
         heartbeat.set_outcome("rule.multi-paxos.hear-leader.follows");
-        heartbeat.weight = Weight::Tally;
+        heartbeat.weight = Weight::Bookkeeping;
     }
 }

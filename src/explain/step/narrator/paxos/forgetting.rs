@@ -23,7 +23,7 @@ pub(super) fn explain(description: &mut StepDescription, context: &StepContext<'
     }
 
     if let Some(promise) = description.action_mut(&multi::PROMISE)
-        && *promise.value("accepted") == Datum::Slots(Default::default())
+        && *promise.argument("accepted") == Datum::Slots(Default::default())
         && let Some(accepted) = last_acceptance(promise.node(), context)
     {
         explain_empty_promise(promise, accepted.field("value").into(), context);
@@ -39,7 +39,7 @@ pub(super) fn explain(description: &mut StepDescription, context: &StepContext<'
 /// The value of the highest ballot that a node has ever accepted in single-decree Paxos.
 fn last_accepted_value(node: NodeId, context: &StepContext<'_>) -> Option<Datum> {
     let mut last_accepted = None;
-    paxos_record(context.earlier).accepted.for_each(|_, proposals| {
+    paxos_record(context.safety_before).accepted.for_each(|_, proposals| {
         if let Some((value, _)) = proposals.iter().find(|(_, voters)| voters.contains(node)) {
             last_accepted = Some(value.into());
         }
@@ -65,7 +65,7 @@ fn explain_empty_promise(promise: &mut Statement, value: Datum, context: &StepCo
 
 /// Says so if an acceptor had promised to reject the ballot that it accepts.
 fn explain_broken_promise(acceptance: &mut Statement, context: &StepContext<'_>) {
-    let Datum::Ballot(ballot) = *acceptance.value("ballot") else { return };
+    let Datum::Ballot(ballot) = *acceptance.argument("ballot") else { return };
     let is_higher_promise = |message: &dyn AnyEnvelope| {
         *message.kind() == PROMISE
             && matches!(message.field("ballot"), Some(Datum::Ballot(promised)) if promised > ballot)

@@ -46,7 +46,7 @@ pub(super) fn refine(description: &mut StepDescription, before: &Raft) {
     }
 
     if let Some(restart) = description.action_mut(&RESTART)
-        && matches!(restart.value("vote"), Datum::Node(_))
+        && matches!(restart.argument("vote"), Datum::Node(_))
     {
         restart.set_cause("rule.raft.restart.voted");
     }
@@ -104,7 +104,7 @@ fn refine_reply_with_newer_term(description: &mut StepDescription) {
 /// Names the earlier vote if an injected bug makes a node vote for a second candidate.
 fn refine_second_vote(description: &mut StepDescription) {
     if let Some(vote) = description.actions.iter_mut().find(|action| action.bug == Some(&VOTE_FOR_ALL))
-        && let Datum::Node(first_choice) = *vote.value("vote")
+        && let Datum::Node(first_choice) = *vote.argument("vote")
         && !vote.nodes("from").contains(first_choice)
     {
         let name = name_or_itself(first_choice, vote.node());
@@ -157,7 +157,7 @@ fn explain_vote_after_crash(description: &mut StepDescription, context: &StepCon
     {
         ignored.set_outcome("rule.raft.not-candidate.crashed");
         ignored.cause = Detail::Omitted;
-        ignored.weight = Weight::Tally;
+        ignored.weight = Weight::Bookkeeping;
     }
 }
 
@@ -167,7 +167,7 @@ fn explain_vote(description: &mut StepDescription, context: &StepContext<'_>) {
     let voter = vote.node();
     let term = vote.number("term");
 
-    let earlier_choices = raft_record(context.earlier)
+    let earlier_choices = raft_record(context.safety_before)
         .votes
         .get(safety::epoch_node_key(term, voter))
         .copied()
@@ -248,7 +248,7 @@ fn fold_split_vote(statements: &mut Vec<Statement>) {
 /// Summarizes all the replies that a candidate has received in its term, as in "n4 cannot win term 4. n1 and n2
 /// refused, because their logs are more up-to-date." Returns `None` if the election of this count is over.
 fn summarize_election(count: &Statement, context: &StepContext<'_>) -> Option<Statement> {
-    let node = context.cluster.node(count.node());
+    let node = context.cluster_after.node(count.node());
     let candidate: &Raft = node.state_as();
     if candidate.role != Role::Candidate || candidate.term() != count.number("term") {
         return None;
@@ -268,7 +268,7 @@ fn summarize_election(count: &Statement, context: &StepContext<'_>) -> Option<St
     let mut details = Vec::new();
     if let Some(winner) = leader_of(candidate.term(), context) {
         summary.set("leader", winner).set_outcome("rule.raft.vote-denied.beaten");
-    } else if !can_still_win(candidate, &context.cluster.facts()) {
+    } else if !can_still_win(candidate, &context.cluster_after.facts()) {
         summary.set_outcome("rule.raft.vote-denied.hopeless");
         summary.weight = Weight::Surprise;
         if refusals.is_empty() {
@@ -298,7 +298,7 @@ fn summarize_election(count: &Statement, context: &StepContext<'_>) -> Option<St
 
 /// The node that leads a term now, if there is one.
 fn leader_of(term: u64, context: &StepContext<'_>) -> Option<NodeId> {
-    context.cluster.facts().leaders().find(|leader| leader.epoch == term).map(|leader| leader.id)
+    context.cluster_after.facts().leaders().find(|leader| leader.epoch == term).map(|leader| leader.id)
 }
 
 /// The refusals that a candidate has received in its term, from voters whose vote it still lacks.
@@ -349,5 +349,5 @@ fn reason_for_refusal(refusal: &dyn AnyEnvelope, context: &StepContext<'_>) -> O
     if !matches!(step.event, Event::Deliver(_)) {
         return None;
     }
-    StepDescription::without_run(&step).actions.iter().find_map(|action| action.part("refused"))
+    StepDescription::of_step_alone(&step).actions.iter().find_map(|action| action.part("refused"))
 }

@@ -64,7 +64,7 @@ fn refine_append(description: &mut StepDescription, old_log: &Log, log: &Log) {
     append.set("start", old_log.last_index() + 1);
 
     let last_index = append.number("last");
-    if *append.value("range") == Datum::Range(last_index, last_index) {
+    if *append.argument("range") == Datum::Range(last_index, last_index) {
         match command_at(log, last_index) {
             Some(command) => append.set("command", command).set_outcome("rule.raft.append-entries.one"),
             None => append.set_outcome("rule.raft.append-entries.no-op"),
@@ -212,7 +212,7 @@ fn explain_outdated_rejection(description: &mut StepDescription, context: &StepC
     // A follower that has lost its disk rejects what it once confirmed, and means it.
     let confirmed = retry.number("match");
     let still_matches =
-        context.cluster.node(follower).state_as::<Raft>().disk.log.common_prefix_len(&leader.disk.log)
+        context.cluster_after.node(follower).state_as::<Raft>().disk.log.common_prefix_len(&leader.disk.log)
             >= confirmed;
     if retry.number("lower") <= confirmed && still_matches {
         retry.set_cause("rule.raft.back-up.outdated");
@@ -226,8 +226,9 @@ fn explain_committed_deletion(description: &mut StepDescription, context: &StepC
     let Some((before, _)) = description.step.before_and_after.clone() else { return };
     let Some(deletion) = description.action_mut(&DELETE_CONFLICT) else { return };
 
-    let committed =
-        raft_record(context.earlier).longest_applied.common_prefix_len(&before.state_as::<Raft>().disk.log);
+    let committed = raft_record(context.safety_before)
+        .longest_applied
+        .common_prefix_len(&before.state_as::<Raft>().disk.log);
     if deletion.number("index") <= committed {
         deletion.set_consequence("rule.raft.delete-conflict.committed");
     }
@@ -237,12 +238,12 @@ fn explain_committed_deletion(description: &mut StepDescription, context: &StepC
 /// other entries again.
 pub(super) fn update(statements: &mut Vec<Statement>, context: &StepContext<'_>) {
     statements.retain_mut(|statement| {
-        let is_count = statement.follows(&MATCH) && statement.weight == Weight::Tally;
+        let is_count = statement.follows(&MATCH) && statement.weight == Weight::Bookkeeping;
         if !is_count && !statement.follows(&COMMIT_OWN_TERM) {
             return true;
         }
 
-        let node = context.cluster.node(statement.node());
+        let node = context.cluster_after.node(statement.node());
         let leader: &Raft = node.state_as();
         if is_count && leader.role == Role::Leader {
             count_copies(statement, leader);
@@ -271,18 +272,18 @@ fn explain_commit(commit: &mut Statement, context: &StepContext<'_>) {
 /// Names a request that can no longer succeed, because its entry has the same index as the committed one.
 fn name_doomed_request(commit: &mut Statement, leader_log: &Log, context: &StepContext<'_>) {
     let index = commit.number("index");
-    let nodes = NodeSet::full(context.cluster.config().nodes);
+    let nodes = NodeSet::full(context.cluster_after.config().nodes);
     let mut entries = nodes.iter().filter_map(|node| log_of(node, context).entry(index).cloned());
     let Some(rival) = entries.find(|entry| Some(entry) != leader_log.entry(index)) else { return };
 
     // A client may have sent the same command again, and that attempt can succeed.
-    let clients = context.cluster.clients();
+    let clients = context.cluster_after.clients();
     let requests =
         clients.newest_first().filter(|(_, request)| Some(&request.command) == rival.command.as_ref());
     // Each request lists its earlier attempts.
     let attempts: usize = requests.map(|(_, request)| 1 + request.earlier_attempts.len()).sum();
 
-    if attempts == 1 && context.cluster.facts().assumptions_hold() {
+    if attempts == 1 && context.cluster_after.facts().assumptions_hold() {
         let holders = nodes_where(nodes, |node| log_of(node, context).entry(index) == Some(&rival));
         commit.set("names", holders).set("other", rival.command);
         commit.set_consequence("rule.raft.commit-by-majority.dooms");
@@ -292,11 +293,11 @@ fn name_doomed_request(commit: &mut Statement, leader_log: &Log, context: &StepC
 /// Says so if an entry that the leader may not commit by counting copies is already committed.
 fn explain_old_entry(wait: &mut Statement, context: &StepContext<'_>) {
     let index = wait.number("index");
-    let committed = committed_log(context.cluster.safety()).entry(index);
+    let committed = committed_log(context.cluster_after.safety()).entry(index);
     let is_committed = committed.is_some() && committed == log_of(wait.node(), context).entry(index);
 
     // A faulty node may have applied an entry that was never committed.
-    if is_committed && !wait.is_minor && context.cluster.facts().assumptions_hold() {
+    if is_committed && !wait.is_minor && context.cluster_after.facts().assumptions_hold() {
         wait.set_outcome("rule.raft.commit-own-term.unaware").set_cause("rule.raft.commit-own-term.earlier");
         wait.consequence = Detail::Omitted;
     }
@@ -304,7 +305,7 @@ fn explain_old_entry(wait: &mut Statement, context: &StepContext<'_>) {
 
 /// Says so if the leader that appends a client's request has already been replaced.
 fn explain_stale_leader(append: &mut Statement, context: &StepContext<'_>) {
-    let facts = context.cluster.facts_without_messages();
+    let facts = context.cluster_after.facts_without_messages();
     if let Some(ahead) = facts.superseded_by(&facts.nodes[append.node().index()]) {
         append.set("names", ahead).set_cause("rule.raft.append-request.stale");
     }
@@ -316,5 +317,5 @@ fn command_at(log: &Log, index: u64) -> Option<Command> {
 }
 
 fn log_of(node: NodeId, context: &StepContext<'_>) -> Log {
-    context.cluster.node(node).state_as::<Raft>().disk.log.clone()
+    context.cluster_after.node(node).state_as::<Raft>().disk.log.clone()
 }

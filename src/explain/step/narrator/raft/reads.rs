@@ -18,7 +18,7 @@ pub(super) fn explain_unused_lease(description: &mut StepDescription, context: &
     let Some((leader, _)) = StepDescription::states::<Raft>(context.step) else { return };
     let Some(fallback) = description.action_mut(&READ_ASKS) else { return };
 
-    let cause = if !context.cluster.config().option_is(&LEASE, "on") {
+    let cause = if !context.cluster_after.config().option_is(&LEASE, "on") {
         "rule.raft.read-asks.leases-off"
     } else if leader.extensions.transfer.may_be_elected {
         "rule.raft.read-asks.lease-given-up"

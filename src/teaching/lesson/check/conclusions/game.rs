@@ -68,7 +68,7 @@ impl Win {
 }
 
 /// An exercise or a mission, ready to be played many times.
-pub(super) struct Game<'a> {
+pub(super) struct ReplayableTask<'a> {
     pub lesson: &'a Lesson,
     pub task: &'a Task,
     /// The author's solution.
@@ -80,20 +80,20 @@ pub(super) struct Game<'a> {
     moves_played: Cell<usize>,
 }
 
-impl<'a> Game<'a> {
-    pub fn new(lesson: &'a Lesson, task_index: usize, playthrough: &Playthrough) -> Game<'a> {
+impl<'a> ReplayableTask<'a> {
+    pub fn new(lesson: &'a Lesson, task_index: usize, playthrough: &Playthrough) -> ReplayableTask<'a> {
         let task = &lesson.tasks[task_index];
         let played = &playthrough.played_tasks[task_index];
-        let begin = played.begin.moment;
+        let begin = played.start_state.moment;
         let run = playthrough.run.copy_until(begin);
         let start = run.cluster().fork();
         let mission = MissionProgress::begin(lesson, task_index, &run);
 
         let solution = match mission {
             Some(_) => mission_solution(task, run),
-            None => moves_between(playthrough.run.history(), begin, played.end().moment, begin),
+            None => moves_between(playthrough.run.history(), begin, played.end_state().moment, begin),
         };
-        Game { lesson, task, solution, task_index, start, mission, moves_played: Cell::new(0) }
+        ReplayableTask { lesson, task, solution, task_index, start, mission, moves_played: Cell::new(0) }
     }
 
     pub fn is_mission(&self) -> bool {
@@ -115,12 +115,12 @@ impl<'a> Game<'a> {
     }
 
     /// The request that the learner's key sends to a node.
-    pub fn request(&self, node: NodeId) -> Event {
+    pub fn request_event(&self, node: NodeId) -> Event {
         Event::Request(node, request_value(self.lesson, self.task, node))
     }
 
     /// Plays the moves until the task is solved. `None` if it never is.
-    pub fn play(&self, script: &[Move]) -> Option<Win> {
+    pub fn play_until_solved(&self, script: &[Move]) -> Option<Win> {
         let mut run = Run {
             game: self,
             sim: self.start.fork(),
@@ -170,7 +170,7 @@ type Flow = ControlFlow<Option<Win>>;
 
 /// One attempt at a game.
 struct Run<'a> {
-    game: &'a Game<'a>,
+    game: &'a ReplayableTask<'a>,
     sim: Box<dyn Simulation>,
     /// The state before each event that has not been undone. Only a mission needs them.
     earlier: Vec<Box<dyn Simulation>>,
@@ -232,7 +232,7 @@ impl Run<'_> {
     fn cause(&mut self, event: &Event) -> Flow {
         let command = command_of(event, &*self.sim);
         let is_delivery = matches!(event, Event::Deliver(_));
-        if !is_delivery && self.game.lesson.allows(self.game.task_index, &command).is_err() {
+        if !is_delivery && self.game.lesson.check_allowed(self.game.task_index, &command).is_err() {
             return Continue(());
         }
         self.apply(event, self.sim.time(), Move::Command(command))
@@ -252,14 +252,15 @@ impl Run<'_> {
     fn judge(&mut self) -> Flow {
         let task = self.game.task;
         let facts = Arc::new(self.sim.facts());
-        if self.game.lesson.avoid(self.game.task_index).is_some_and(|avoid| avoid.is_true(&facts)) {
+        if self.game.lesson.losing_condition(self.game.task_index).is_some_and(|avoid| avoid.is_true(&facts))
+        {
             return Break(None);
         }
 
         let is_solved = match &mut self.mission {
             Some(progress) => {
                 let first_step = facts.step - self.earlier.len() as u64;
-                progress.check_up_to(facts.step, &task.expect, |step| {
+                progress.check_up_to(facts.step, &task.win_conditions, |step| {
                     self.earlier.get((step - first_step) as usize).unwrap_or(&self.sim).facts()
                 });
                 progress.is_solved()
@@ -302,7 +303,7 @@ impl Run<'_> {
 
     /// The requests that the learner can send to a node. The lab, where missions are played, also offers a new value.
     fn requests(&self, node: NodeId) -> Vec<Event> {
-        let mut requests = vec![self.game.request(node)];
+        let mut requests = vec![self.game.request_event(node)];
         if self.game.is_mission() {
             let default_command = self.sim.profile().default_command;
             let request_number = self.sim.clients().len() as usize + 1;

@@ -1,13 +1,13 @@
 //! Varies a solution as learners do: they take detours, press a key twice, leave moves out, change their order,
 //! choose other nodes, or leave the solution and improvise.
 
-use super::game::{Game, Move};
+use super::game::{Move, ReplayableTask};
 use crate::model::{Event, NodeId, NodeSet, PartitionGroups};
 use crate::sim::script::{MessageSelector, ScriptCommand};
 use crate::util::rng::Rng;
 
 /// Changes a script at a position, which may be its end.
-type Edit = fn(&mut Vec<Move>, usize, &Game<'_>, &mut Rng);
+type Edit = fn(&mut Vec<Move>, usize, &ReplayableTask<'_>, &mut Rng);
 
 const EDITS: [Edit; 8] =
     [take_detour, insert_turn, act_and_wait, wait, repeat_action, leave_out, reorder, swap_nodes];
@@ -23,7 +23,7 @@ const RETRY_PERCENT: usize = 25;
 const IMPROVISE_PERCENT: usize = 30;
 const IMPROVISED_TURNS: usize = 5;
 
-pub(super) fn vary(solution: &[Move], game: &Game<'_>, rng: &mut Rng) -> Vec<Move> {
+pub(super) fn vary(solution: &[Move], game: &ReplayableTask<'_>, rng: &mut Rng) -> Vec<Move> {
     if rng.chance(IMPROVISE_PERCENT) {
         return improvise(solution, game, rng);
     }
@@ -47,7 +47,7 @@ pub(super) fn vary(solution: &[Move], game: &Game<'_>, rng: &mut Rng) -> Vec<Mov
 }
 
 /// Follows a solution for a while or not at all, and then lets random nodes take turns.
-fn improvise(solution: &[Move], game: &Game<'_>, rng: &mut Rng) -> Vec<Move> {
+fn improvise(solution: &[Move], game: &ReplayableTask<'_>, rng: &mut Rng) -> Vec<Move> {
     let kept = if rng.chance(50) { 0 } else { rng.below(solution.len() + 1) };
     let mut script = solution[..kept].to_vec();
     for _ in 0..IMPROVISED_TURNS {
@@ -58,7 +58,7 @@ fn improvise(solution: &[Move], game: &Game<'_>, rng: &mut Rng) -> Vec<Move> {
 
 /// A random node does a few of the things that any node does in the author's solution, and mostly gets through to a
 /// majority. Single random events would hardly ever add up to an election or a commit.
-fn turn(game: &Game<'_>, rng: &mut Rng) -> Vec<Move> {
+fn turn(game: &ReplayableTask<'_>, rng: &mut Rng) -> Vec<Move> {
     let node = game.random_node(rng);
     let actions: Vec<&Move> = game.solution.iter().filter(|made| is_action(made)).collect();
     let first = rng.below(actions.len().max(1));
@@ -83,12 +83,12 @@ fn turn(game: &Game<'_>, rng: &mut Rng) -> Vec<Move> {
     moves
 }
 
-fn majority_with(node: NodeId, game: &Game<'_>, rng: &mut Rng) -> NodeSet {
+fn majority_with(node: NodeId, game: &ReplayableTask<'_>, rng: &mut Rng) -> NodeSet {
     let others = rng.shuffled(game.nodes().iter().filter(|other| *other != node));
     std::iter::once(node).chain(others).take(game.nodes().majority_size()).collect()
 }
 
-fn insert_turn(script: &mut Vec<Move>, position: usize, game: &Game<'_>, rng: &mut Rng) {
+fn insert_turn(script: &mut Vec<Move>, position: usize, game: &ReplayableTask<'_>, rng: &mut Rng) {
     script.splice(position..position, turn(game, rng));
 }
 
@@ -97,19 +97,19 @@ fn is_action(made: &Move) -> bool {
     matches!(made, Move::Command(ScriptCommand::Event(_)) | Move::BackTo(_))
 }
 
-fn take_detour(script: &mut Vec<Move>, position: usize, _: &Game<'_>, rng: &mut Rng) {
+fn take_detour(script: &mut Vec<Move>, position: usize, _: &ReplayableTask<'_>, rng: &mut Rng) {
     for _ in 0..=rng.below(MAX_MOVES) {
         script.insert(position, Move::Random(rng.next_u64()));
     }
 }
 
-fn act_and_wait(script: &mut Vec<Move>, position: usize, game: &Game<'_>, rng: &mut Rng) {
+fn act_and_wait(script: &mut Vec<Move>, position: usize, game: &ReplayableTask<'_>, rng: &mut Rng) {
     wait(script, position, game, rng);
     script.insert(position, Move::Random(rng.next_u64()));
 }
 
 /// Holds the step key down.
-fn wait(script: &mut Vec<Move>, position: usize, game: &Game<'_>, rng: &mut Rng) {
+fn wait(script: &mut Vec<Move>, position: usize, game: &ReplayableTask<'_>, rng: &mut Rng) {
     if game.is_mission() && rng.chance(50) {
         script.splice(position..position, vec![Move::Step; 1 + rng.below(MAX_STEPS)]);
     } else {
@@ -118,7 +118,7 @@ fn wait(script: &mut Vec<Move>, position: usize, game: &Game<'_>, rng: &mut Rng)
 }
 
 /// Repeats the last action before the position. A mission may be rewound there instead.
-fn repeat_action(script: &mut Vec<Move>, position: usize, game: &Game<'_>, rng: &mut Rng) {
+fn repeat_action(script: &mut Vec<Move>, position: usize, game: &ReplayableTask<'_>, rng: &mut Rng) {
     if game.is_mission() && rng.chance(50) {
         script.insert(position, Move::BackTo(rng.below(position + 1)));
     } else if let Some(index) = script[..position].iter().rposition(is_action) {
@@ -126,12 +126,12 @@ fn repeat_action(script: &mut Vec<Move>, position: usize, game: &Game<'_>, rng: 
     }
 }
 
-fn leave_out(script: &mut Vec<Move>, position: usize, _: &Game<'_>, rng: &mut Rng) {
+fn leave_out(script: &mut Vec<Move>, position: usize, _: &ReplayableTask<'_>, rng: &mut Rng) {
     let end = script.len().min(position + 1 + rng.below(MAX_MOVES));
     script.drain(position..end);
 }
 
-fn reorder(script: &mut Vec<Move>, position: usize, _: &Game<'_>, rng: &mut Rng) {
+fn reorder(script: &mut Vec<Move>, position: usize, _: &ReplayableTask<'_>, rng: &mut Rng) {
     if position < script.len() {
         let moved = script.remove(position);
         script.insert(rng.below(script.len() + 1), moved);
@@ -140,7 +140,7 @@ fn reorder(script: &mut Vec<Move>, position: usize, _: &Game<'_>, rng: &mut Rng)
 
 /// Lets two nodes trade places, in the whole script or from the position on.
 #[expect(clippy::ptr_arg, reason = "all edits have the same type")]
-fn swap_nodes(script: &mut Vec<Move>, position: usize, game: &Game<'_>, rng: &mut Rng) {
+fn swap_nodes(script: &mut Vec<Move>, position: usize, game: &ReplayableTask<'_>, rng: &mut Rng) {
     let (first, second) = (game.random_node(rng), game.random_node(rng));
     let swap = |node: NodeId| match node {
         _ if node == first => second,
@@ -160,10 +160,10 @@ fn swap_nodes(script: &mut Vec<Move>, position: usize, game: &Game<'_>, rng: &mu
     }
 }
 
-fn rename_nodes(event: &mut Event, rename: impl Fn(NodeId) -> NodeId, game: &Game<'_>) {
+fn rename_nodes(event: &mut Event, rename: impl Fn(NodeId) -> NodeId, game: &ReplayableTask<'_>) {
     match event {
         Event::Timeout(node, ..) | Event::Crash(node) | Event::Restart(node) => *node = rename(*node),
-        Event::Request(node, _) if rename(*node) != *node => *event = game.request(rename(*node)),
+        Event::Request(node, _) if rename(*node) != *node => *event = game.request_event(rename(*node)),
         Event::Partition(PartitionGroups(sides)) => {
             for side in sides {
                 *side = side.iter().map(&rename).collect();

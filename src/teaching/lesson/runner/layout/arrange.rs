@@ -6,7 +6,7 @@
 //! ```
 
 use crate::diagram::areas::Area;
-use crate::diagram::board::layout::{BoardLayout, Needs};
+use crate::diagram::board::layout::{BoardLayout, NeededRows};
 use crate::diagram::board::sizes::BoardSizes;
 use crate::i18n::Language;
 use crate::teaching::lesson::article::Excerpt;
@@ -45,16 +45,16 @@ impl Picture<'_> {
     }
 
     /// The rows that the picture needs on a screen of this width.
-    pub fn needs(&self, screen_columns: u16) -> Needs {
+    pub fn needed_rows(&self, screen_columns: u16) -> NeededRows {
         let columns = self.columns(screen_columns);
         let is_stacked = self.wants_stacking(columns);
         let board_columns =
             if self.has_twin() && !is_stacked { (columns / 2).saturating_sub(1) } else { columns };
 
         let boards = self.aligned_boards();
-        let each = boards.iter().map(|board| board.needs(board_columns));
-        let mut needs = each.fold(Needs::default(), |most, needs| most.combine(needs, u16::max));
-        needs = needs.combine(Needs::all(self.board_title_rows()), u16::saturating_add);
+        let each = boards.iter().map(|board| board.needed_rows(board_columns));
+        let mut needs = each.fold(NeededRows::default(), |most, needs| most.combine(needs, u16::max));
+        needs = needs.combine(NeededRows::uniform(self.board_title_rows()), u16::saturating_add);
         if is_stacked {
             needs = needs.combine(needs, u16::saturating_add);
         }
@@ -62,13 +62,13 @@ impl Picture<'_> {
         let Some(excerpt) = self.excerpt else { return needs };
         let excerpt_rows = excerpt.rows(self.language, columns).len() as u16 + 1;
         let least_rows = match self.excerpt_use {
-            ExcerptUse::AskedAbout => excerpt.essential_rows(self.language, columns).len() as u16 + 1,
+            ExcerptUse::AskedAbout => excerpt.rows_without_comments(self.language, columns).len() as u16 + 1,
             ExcerptUse::Followed | ExcerptUse::Background => excerpt_rows.min(MIN_EXCERPT_ROWS + 1),
         };
-        Needs {
-            messages: least_rows + needs.messages,
-            parts: excerpt_rows + needs.messages,
-            whole: excerpt_rows + needs.whole,
+        NeededRows {
+            for_one_message: least_rows + needs.for_one_message,
+            for_all_parts: excerpt_rows + needs.for_one_message,
+            for_everything: excerpt_rows + needs.for_everything,
             ..needs
         }
     }
@@ -86,8 +86,12 @@ impl Picture<'_> {
         let full_rows = excerpt.rows(self.language, area.columns).len() as u16;
         let room = area.rows.saturating_sub(1 + self.board_title_rows());
         let board_columns = area.columns / self.boards.len().max(1) as u16;
-        let with_messages =
-            self.boards.iter().map(|board| board.needs(board_columns).messages).max().unwrap_or(0);
+        let with_messages = self
+            .boards
+            .iter()
+            .map(|board| board.needed_rows(board_columns).for_one_message)
+            .max()
+            .unwrap_or(0);
 
         let beside_messages = room.saturating_sub(with_messages);
         if self.excerpt_use == ExcerptUse::Background && beside_messages < MIN_EXCERPT_ROWS.min(full_rows) {
@@ -110,7 +114,9 @@ impl Picture<'_> {
         let mut boards = Vec::new();
         for (index, board) in (0..).zip(self.aligned_boards()) {
             let share = if is_stacked {
-                let gap = u16::from(height > board.needs(area.columns).parts + self.board_title_rows());
+                let gap = u16::from(
+                    height > board.needed_rows(area.columns).for_all_parts + self.board_title_rows(),
+                );
                 Area { row: area.row + index * height, rows: height - gap, ..area }
             } else {
                 let gap = u16::from(self.has_twin());
@@ -126,14 +132,14 @@ impl Picture<'_> {
     }
 
     fn wants_stacking(&self, columns: u16) -> bool {
-        self.has_twin() && self.boards.iter().any(|board| board.is_cut_at(columns / 2))
+        self.has_twin() && self.boards.iter().any(|board| board.cuts_state_at_width(columns / 2))
     }
 
     fn aligned_boards(&self) -> Vec<BoardSizes<'_>> {
         let mut boards = self.boards.clone();
         if let [left, right] = &mut boards[..] {
-            left.align_with(right);
-            right.align_with(left);
+            left.grow_to_match(right);
+            right.grow_to_match(left);
         }
         boards
     }

@@ -4,7 +4,7 @@
 //! can [continue on another page](crate::teaching::lesson::sheet::pages).
 
 use crate::diagram::areas::Area;
-use crate::diagram::board::layout::Needs;
+use crate::diagram::board::layout::NeededRows;
 
 /// The maximum width of text. Longer lines are hard to read.
 pub(super) const MAX_TEXT_COLUMNS: u16 = 72;
@@ -32,28 +32,28 @@ const TALL_PICTURE_ROWS: u16 = 20;
 pub(crate) struct TextRows {
     pub total: usize,
     /// The most rows that must be seen together, such as a question with its options.
-    pub unbroken: usize,
+    pub largest_unbreakable_block: usize,
     /// In an exercise, the rows of its whole text. For these, a long list of messages scrolls.
-    pub instructions: usize,
+    pub exercise_instructions: usize,
     /// Whether the picture gives up all but its messages to keep the whole text on one page.
     pub prefers_one_page: bool,
 }
 
 /// The division of the screen for all tasks of a lesson.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Frame {
+pub(crate) struct ScreenDivision {
     /// The area of the picture and the text together.
     pub(super) body: Area,
     /// The rows above the text.
     picture_rows: u16,
 }
 
-impl Frame {
+impl ScreenDivision {
     /// The frame for pictures with these needs. The clients of a story keep a distance from the title.
-    pub(super) fn new(size: (u16, u16), needs: Needs, is_story: bool) -> Frame {
+    pub(super) fn new(size: (u16, u16), needs: NeededRows, is_story: bool) -> ScreenDivision {
         let body = body(size);
         // An empty row sets the text apart.
-        let (essential, whole) = (needs.parts + 1, needs.whole + 1);
+        let (essential, whole) = (needs.for_all_parts + 1, needs.for_everything + 1);
         let usual_room = rows_above(body, USUAL_TEXT_ROWS);
         let long_trail = if usual_room >= TALL_PICTURE_ROWS { LONG_TRAIL_ROWS } else { 0 };
         let picture_rows =
@@ -62,35 +62,42 @@ impl Frame {
         let spare_rows = body.rows.saturating_sub(picture_rows + AMPLE_TEXT_ROWS);
         let room_with_margin = if is_story { rows_above(body, TIGHT_TEXT_ROWS) } else { usual_room };
         let margin = (spare_rows / 2).max(u16::from(picture_rows < room_with_margin));
-        Frame { body: Area { row: body.row + margin, rows: body.rows - margin, ..body }, picture_rows }
+        ScreenDivision {
+            body: Area { row: body.row + margin, rows: body.rows - margin, ..body },
+            picture_rows,
+        }
     }
 
     /// The rows above the text of one page. They differ from the lesson's only if the picture would lose a part, or if
     /// a text would be divided that must be seen together. For that, the picture shrinks to no less than `least_rows`.
-    pub(super) fn picture_rows(&self, needs: Needs, text: TextRows, least_rows: u16) -> u16 {
+    pub(super) fn picture_rows(&self, needs: NeededRows, text: TextRows, least_rows: u16) -> u16 {
         let preferred = self.picture_rows.max(self.rows_for_parts(needs, text));
         let ceiling = self.rows_left_by(self.undivided_text_rows(needs, text));
 
         // A long list of messages scrolls rather than displace the instructions of an exercise.
-        let playable = needs.state + MIN_NETWORK_ROWS;
-        let beside_instructions = self.rows_left_by(text.instructions).max(playable);
+        let playable = needs.for_state + MIN_NETWORK_ROWS;
+        let beside_instructions = self.rows_left_by(text.exercise_instructions).max(playable);
         let floor = least_rows.min(beside_instructions);
 
         preferred.min(ceiling.max(floor))
     }
 
     /// The rows that a picture claims for its parts. Only the messages are worth another page of text.
-    fn rows_for_parts(&self, needs: Needs, text: TextRows) -> u16 {
-        let with_gap = needs.parts + 1;
+    fn rows_for_parts(&self, needs: NeededRows, text: TextRows) -> u16 {
+        let with_gap = needs.for_all_parts + 1;
         let beside_whole_text = with_gap.min(self.rows_left_by(text.total));
         let largest_picture = rows_above(self.body, MIN_TEXT_ROWS);
-        beside_whole_text.max(needs.messages).min(largest_picture)
+        beside_whole_text.max(needs.for_one_message).min(largest_picture)
     }
 
     /// The rows of a text that stay on one page.
-    fn undivided_text_rows(&self, needs: Needs, text: TextRows) -> usize {
-        let has_one_page = text.prefers_one_page && self.rows_left_by(text.total) >= needs.messages;
-        if has_one_page { text.total.max(text.unbroken) } else { text.unbroken }
+    fn undivided_text_rows(&self, needs: NeededRows, text: TextRows) -> usize {
+        let has_one_page = text.prefers_one_page && self.rows_left_by(text.total) >= needs.for_one_message;
+        if has_one_page {
+            text.total.max(text.largest_unbreakable_block)
+        } else {
+            text.largest_unbreakable_block
+        }
     }
 
     fn rows_left_by(&self, text_rows: usize) -> u16 {

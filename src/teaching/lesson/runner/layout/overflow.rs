@@ -37,7 +37,7 @@ impl TextMeasurer {
         runner.language = language;
         runner.go_to(task);
         runner.page = page;
-        let node_rows = if runner.has_cluster() { min_node_rows(&runner.still_diagrams(task)[0]) } else { 0 };
+        let node_rows = if runner.draws_nodes() { min_node_rows(&runner.still_diagrams(task)[0]) } else { 0 };
 
         let columns = usize::from(text_columns(size.0));
         let mut longest = 0;
@@ -45,9 +45,9 @@ impl TextMeasurer {
             runner.page = page;
             for variant in 0..variant_count(runner) {
                 select_variant(runner, variant);
-                let caption = markup::plain(&runner.caption()).join("\n");
+                let caption = markup::plain_lines(&runner.caption()).join("\n");
                 let rows = if caption.is_empty() {
-                    lay_out(&page_items(runner), columns, Compactness::Bare, UNLIMITED_ROWS).len()
+                    lay_out(&page_items(runner), columns, Compactness::NoOtherOptions, UNLIMITED_ROWS).len()
                 } else {
                     wrap(&caption, columns).len()
                 };
@@ -64,7 +64,7 @@ fn pages_of_layout(runner: &Runner) -> Vec<Page> {
         return vec![runner.page];
     }
 
-    let first_page = if runner.task().kind == TaskKind::Act { Page::Exercise } else { Page::Text };
+    let first_page = if runner.task().kind == TaskKind::Exercise { Page::Exercise } else { Page::Text };
     let mut pages = vec![first_page];
     pages.extend((0..runner.task().beats.len()).map(Page::Animation));
     pages.push(Page::Answer);
@@ -93,7 +93,7 @@ fn select_variant(runner: &mut Runner, variant: usize) {
 /// The rows that the nodes of a run need: one each if a log ever has entries, and otherwise one for all of them.
 fn min_node_rows(diagrams: &[Diagram]) -> usize {
     let mut cards = diagrams.iter().flat_map(|diagram| &diagram.cards);
-    let has_entries = cards.any(|card| !card.row.is_empty());
+    let has_entries = cards.any(|card| !card.table_row.is_empty());
     match diagrams.first() {
         Some(initial) if has_entries => initial.cards.len(),
         _ => 1,

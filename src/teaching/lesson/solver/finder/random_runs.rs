@@ -4,7 +4,7 @@
 //! because a move is often followed by all messages, or by those that it causes within one majority. The seed is fixed,
 //! so the result is always the same.
 
-use super::{Finder, MAX_DELIVERIES, Outcome, Trial};
+use super::{MAX_DELIVERIES, Outcome, SolutionFinder, Trial};
 use crate::model::{Event, NodeId, NodeSet};
 use crate::sim::Simulation;
 use crate::util::rng::Rng;
@@ -19,7 +19,7 @@ const SETTLING_PERCENT: usize = 10;
 /// Of the other moves, those that reach a majority.
 const EXCHANGE_PERCENT: usize = 65;
 
-impl Finder<'_> {
+impl SolutionFinder<'_> {
     pub(super) async fn try_random_runs(&self, from: &dyn Simulation) -> Option<Vec<Event>> {
         let mut rng = Rng::new(0);
         let mut events_played = 0;

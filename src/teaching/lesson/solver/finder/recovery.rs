@@ -4,11 +4,11 @@
 //! A search with all keys at once does not get far. So each *remedy*, which is one use of such a key, is first followed
 //! by the task's own moves.
 
-use super::{Finder, Finding, Outcome, Trial};
+use super::{Finding, Outcome, SolutionFinder, Trial};
 use crate::model::{Event, Facts, NodeId};
 use crate::sim::Simulation;
 use crate::sim::script::ScriptCommand;
-use crate::teaching::lesson::solver::moves::{Moves, key_verb, request_value};
+use crate::teaching::lesson::solver::moves::{MoveKinds, request_value, verb_of_event};
 
 /// The maximum number of states in the search after each remedy.
 const STATES_PER_REMEDY: u64 = 1_500;
@@ -16,10 +16,10 @@ const STATES_PER_REMEDY: u64 = 1_500;
 const STATES_WITH_ALL_KEYS: u64 = 5_000;
 const TIMEOUTS_PER_NODE: u64 = 1;
 
-impl Finder<'_> {
+impl SolutionFinder<'_> {
     /// A way from a state in which the task's own moves have none.
     pub(super) async fn recover(&self, from: &dyn Simulation) -> Option<Vec<Event>> {
-        let with_all_keys = Finder { moves: Moves::allowed_in(self.exercise), ..*self };
+        let with_all_keys = SolutionFinder { moves: MoveKinds::allowed_in(self.exercise), ..*self };
         let way = match self.try_remedies(self.remedies(from), from).await {
             Some(way) => way,
             None => with_all_keys.search_briefly(from, STATES_WITH_ALL_KEYS).await?,
@@ -29,11 +29,12 @@ impl Finder<'_> {
         way.iter().all(|event| self.is_available(event)).then_some(way)
     }
 
-    /// Like [`Finder::recover`], but only with the remedies that count as [offered](Finder::offers).
+    /// Like [`SolutionFinder::recover`], but only with the remedies that count as
+    /// [offered](SolutionFinder::uses_only_offered_moves).
     pub(super) async fn repair(&self, from: &dyn Simulation) -> Option<Vec<Event>> {
         let mut remedies = self.remedies(from);
-        remedies.retain(|remedy| self.offers(remedy));
-        self.try_remedies(remedies, from).await.filter(|way| self.offers(way))
+        remedies.retain(|remedy| self.uses_only_offered_moves(remedy));
+        self.try_remedies(remedies, from).await.filter(|way| self.uses_only_offered_moves(way))
     }
 
     async fn try_remedies(&self, remedies: Vec<Vec<Event>>, from: &dyn Simulation) -> Option<Vec<Event>> {
@@ -88,7 +89,7 @@ impl Finder<'_> {
         }
 
         for action in self.actions(&facts) {
-            let was_searched = action.iter().filter_map(key_verb).all(|verb| self.moves.has(verb));
+            let was_searched = action.iter().filter_map(verb_of_event).all(|verb| self.moves.has_verb(verb));
             if !was_searched {
                 remedies.push([repair.clone(), action].concat());
             }
@@ -127,9 +128,9 @@ impl Finder<'_> {
 
     /// Whether the task allows an event, and shows the node that the learner has to select for it.
     pub(super) fn is_available(&self, event: &Event) -> bool {
-        let shown = self.exercise.lesson.show(self.exercise.task_index).nodes;
+        let shown = self.exercise.lesson.visibility(self.exercise.task_index).nodes;
         let command = ScriptCommand::Event(event.clone());
-        let is_allowed = self.exercise.lesson.allows(self.exercise.task_index, &command).is_ok();
+        let is_allowed = self.exercise.lesson.check_allowed(self.exercise.task_index, &command).is_ok();
         is_allowed && event.node().is_none_or(|node| shown.contains(node))
     }
 }

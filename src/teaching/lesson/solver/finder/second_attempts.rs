@@ -4,7 +4,7 @@
 //! parts. It ignores the messages that the first attempt has left in flight. Such a way is usually too long for a
 //! search.
 
-use super::{Finder, Outcome, Trial};
+use super::{Outcome, SolutionFinder, Trial};
 use crate::model::{AnyInFlight, Event, MessageId, NodeId};
 use crate::sim::Simulation;
 use crate::sim::script::ScriptCommand;
@@ -46,7 +46,7 @@ impl Route {
     }
 }
 
-impl Finder<'_> {
+impl SolutionFinder<'_> {
     pub(super) async fn try_second_attempts(&self, from: &dyn Simulation) -> Option<Vec<Event>> {
         let plan = self.plan();
         let casts = casts(&Vec::from_iter(from.config().node_ids()));

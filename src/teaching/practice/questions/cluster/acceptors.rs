@@ -3,8 +3,10 @@
 use super::{Draft, text};
 use crate::model::overview::StateCell;
 use crate::model::{Ballot, Datum, NodeId, NodeSet, UiText, majority_size};
-use crate::search::exact::acceptors::{ValueStatus, adoptable, is_open, verdict};
-use crate::teaching::practice::givens::Givens;
+use crate::search::exact::acceptors::{
+    ValueStatus, ballot_forcing_adoption, can_choose_new_value, value_status,
+};
+use crate::teaching::practice::given_state::GivenState;
 use crate::teaching::practice::rng::{Rng, shuffle};
 
 const NODES: u8 = 5;
@@ -45,23 +47,23 @@ pub(super) fn draft(rng: &mut Rng) -> Option<Draft> {
         return None;
     }
 
-    let givens = givens(&acceptors);
+    let given_state = given_state(&acceptors);
     let mut other_answers = vec![text("any-value"), only_values(&held_values)];
     other_answers.extend(held_values.iter().rev().map(|value| only_values(&[value])));
 
     // If a majority has accepted nothing, a proposer that asks only those is free to choose.
-    if is_open(&acceptors) {
+    if can_choose_new_value(&acceptors) {
         let why = vec![text("open").with("names", acceptors_up_to(&acceptors, None))];
-        return Some(Draft { trap: "any-value", givens, right: text("any-value"), other_answers, why });
+        return Some(Draft { trap: "any-value", given_state, right: text("any-value"), other_answers, why });
     }
 
     let mut why: Vec<UiText> = held_values.iter().map(|value| explain_value(&acceptors, value)).collect();
     why.push(text("closed"));
 
     let mut possible = held_values;
-    possible.retain(|value| verdict(&acceptors, value) != ValueStatus::Impossible);
+    possible.retain(|value| value_status(&acceptors, value) != ValueStatus::Impossible);
     let trap = if possible.len() == 1 { "one-value-left" } else { "several-values-left" };
-    Some(Draft { trap, givens, right: only_values(&possible), other_answers, why })
+    Some(Draft { trap, given_state, right: only_values(&possible), other_answers, why })
 }
 
 /// The answer that only these values can still be chosen.
@@ -71,7 +73,7 @@ fn only_values(values: &[&str]) -> UiText {
 
 /// Says which majority makes a proposer adopt a value, or that none does.
 fn explain_value(acceptors: &Acceptors, value: &'static str) -> UiText {
-    let reason = match adoptable(acceptors, &value) {
+    let reason = match ballot_forcing_adoption(acceptors, &value) {
         Some(ballot) => text("adoptable").with("names", acceptors_up_to(acceptors, Some(ballot))),
         None => text("outranked"),
     };
@@ -84,8 +86,8 @@ fn acceptors_up_to(acceptors: &Acceptors, limit: Option<Ballot>) -> NodeSet {
 }
 
 /// The table with each acceptor's proposal.
-fn givens(acceptors: &Acceptors) -> Givens {
-    let mut givens = Givens::default();
+fn given_state(acceptors: &Acceptors) -> GivenState {
+    let mut given_state = GivenState::default();
     for (node, accepted) in NodeId::all(NODES).zip(acceptors) {
         let cell = match *accepted {
             Some((ballot, value)) => {
@@ -94,9 +96,9 @@ fn givens(acceptors: &Acceptors) -> Givens {
             }
             None => StateCell::new(Datum::Nothing),
         };
-        givens.add_row(node);
-        givens.set_cell("accepted", node, cell);
+        given_state.add_row(node);
+        given_state.set_cell("accepted", node, cell);
     }
-    givens.legend.push("table.legend-paxos-short".into());
-    givens
+    given_state.legend.push("table.legend-paxos-short".into());
+    given_state
 }

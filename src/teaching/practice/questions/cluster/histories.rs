@@ -5,7 +5,7 @@ use crate::model::linearizability::check::{Verdict, check};
 use crate::model::linearizability::operation::{Action, Initial, Operation};
 use crate::model::linearizability::sequential::sequential_order;
 use crate::model::{Datum, UiText};
-use crate::teaching::practice::givens::Givens;
+use crate::teaching::practice::given_state::GivenState;
 use crate::teaching::practice::rng::{Rng, shuffle};
 
 /// Each operation has a client of its own, so that the client names it.
@@ -73,7 +73,13 @@ pub(super) fn draft(rng: &mut Rng) -> Option<Draft> {
 
 fn yes_or_no(history: Vec<Operation>, trap: &'static str, right: UiText, why: UiText) -> Draft {
     let other_answers = vec![text("linearizable"), text("not-linearizable")];
-    Draft { trap, givens: Givens { history, ..Givens::default() }, right, other_answers, why: vec![why] }
+    Draft {
+        trap,
+        given_state: GivenState { history, ..GivenState::default() },
+        right,
+        other_answers,
+        why: vec![why],
+    }
 }
 
 /// Whether the history would be linearizable if each operation took effect at its start.

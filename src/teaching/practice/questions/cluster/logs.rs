@@ -8,7 +8,7 @@ use super::{Draft, text};
 use crate::model::overview::{StateCell, Tile};
 use crate::model::{NodeId, NodeSet, UiText, majority_size};
 use crate::search::exact::logs::{self, EntryStatus, EntryVerdict};
-use crate::teaching::practice::givens::Givens;
+use crate::teaching::practice::given_state::GivenState;
 use crate::teaching::practice::rng::Rng;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -88,16 +88,16 @@ fn replicate(rng: &mut Rng, logs: &mut Logs, leader: NodeId, sent: &[u64]) -> No
 }
 
 /// The table with each node's log.
-fn givens(logs: &Logs) -> Givens {
-    let mut givens = Givens::default();
+fn given_state(logs: &Logs) -> GivenState {
+    let mut given_state = GivenState::default();
     for (node, log) in nodes(logs).zip(logs) {
-        givens.add_row(node);
+        given_state.add_row(node);
         for (index, term) in (1..).zip(log) {
-            givens.set_entry(index, node, Tile::new(StateCell::new(format!("t{term}")).text, *term));
+            given_state.set_entry(index, node, Tile::new(StateCell::new(format!("t{term}")).text, *term));
         }
     }
-    givens.legend.push("practice.table.entries".into());
-    givens
+    given_state.legend.push("practice.table.entries".into());
+    given_state
 }
 
 /// The nodes whose logs are the best by some measure.
@@ -136,7 +136,7 @@ pub(super) fn electable(rng: &mut Rng) -> Option<Draft> {
     let tempting = [most_up_to_date, longest, one_more, one_less, nodes(&logs).collect()];
     let other_answers = tempting.into_iter().filter(|nodes| !nodes.is_empty()).map(nodes_answer).collect();
 
-    Some(Draft { trap, givens: givens(&logs), right: nodes_answer(winners), other_answers, why })
+    Some(Draft { trap, given_state: given_state(&logs), right: nodes_answer(winners), other_answers, why })
 }
 
 fn nodes_answer(nodes: NodeSet) -> UiText {
@@ -151,16 +151,16 @@ fn explain_votes(name: &str, candidate: NodeId, logs: &Logs) -> UiText {
 /// Asks for the last entry that can never be overwritten.
 pub(super) fn safe_entries(rng: &mut Rng) -> Option<Draft> {
     let logs = random_run(rng, LARGE_CLUSTER)?.logs;
-    let verdicts = logs::verdicts(&logs)?;
+    let verdicts = logs::entry_verdicts(&logs)?;
     let (safe, mut not_safe): (Vec<_>, Vec<_>) =
-        verdicts.iter().partition(|entry| entry.verdict == EntryStatus::Safe);
+        verdicts.iter().partition(|entry| entry.status == EntryStatus::Safe);
     let last_safe = safe.last().copied();
 
     // The most tempting wrong answer is the unsafe entry with the most copies. The explanation names the election that
     // overwrites it, so a single election must be enough.
     not_safe.sort_by_key(|entry| (Reverse(copies(&logs, entry)), entry.index));
     let tempting = *not_safe.first()?;
-    if tempting.is_indirect() {
+    if tempting.needs_log_changes_to_lose() {
         return None;
     }
     let (winner, voters) = tempting.overwritten_by()?;
@@ -182,7 +182,7 @@ pub(super) fn safe_entries(rng: &mut Rng) -> Option<Draft> {
     let right = last_safe.map_or(text("no-entry"), |entry| about_entry("entry", entry));
     let mut other_answers = vec![about_entry("entry", tempting), text("no-entry")];
     other_answers.extend(safe.iter().chain(&not_safe).map(|entry| about_entry("entry", entry)));
-    Some(Draft { trap, givens: givens(&logs), right, other_answers, why })
+    Some(Draft { trap, given_state: given_state(&logs), right, other_answers, why })
 }
 
 /// The number of logs that have an entry.
@@ -202,7 +202,7 @@ pub(super) fn possible(rng: &mut Rng) -> Option<Draft> {
     if keeps_real_logs {
         return Some(Draft {
             trap: "logs-possible",
-            givens: givens(&logs),
+            given_state: given_state(&logs),
             right: text("can-occur"),
             other_answers,
             why: story,
@@ -221,7 +221,7 @@ pub(super) fn possible(rng: &mut Rng) -> Option<Draft> {
     let why = vec![logs::contradiction(&logs)?.text()];
     Some(Draft {
         trap: "logs-impossible",
-        givens: givens(&logs),
+        given_state: given_state(&logs),
         right: text("cannot-occur"),
         other_answers,
         why,

@@ -127,7 +127,7 @@ pub(super) fn is_outbid(view: &NodeView<'_>) -> bool {
 
 /// Whether this Promise and the node's own make a majority, and the node has not promised a higher ballot since.
 pub(super) fn completes_phase_1(view: &NodeView<'_>) -> bool {
-    view.own_nodes(&fields::PROMISES).iter().eq([view.me.id])
+    view.own_nodes(&fields::PROMISES).iter().eq([view.node.id])
         && view.own_ballot(&fields::PROMISED) == view.message_ballot("ballot")
 }
 

@@ -5,7 +5,7 @@ use super::slots::{Proposals, decided, open_slot, own_proposals, proposer_ballot
 use crate::model::overview::{StateCell, Tile, TrackedRound};
 use crate::model::{Ballot, Datum, NodeId, UiText};
 use crate::protocol::multi_paxos::fields;
-use crate::teaching::practice::givens::{Givens, NO_HUE, round_in_phase, uncommitted_tile};
+use crate::teaching::practice::given_state::{GivenState, NO_HUE, round_in_phase, uncommitted_tile};
 use crate::teaching::practice::view::NodeView;
 
 const BALLOT_PHASES: [&str; 3] = ["tracker.prepare", "tracker.promise", "tracker.leader"];
@@ -39,40 +39,44 @@ fn label_in_slot(proposals: &Proposals, slot: Option<u64>) -> Option<String> {
 }
 
 /// Shows the node's state, and a column for each slot that it or the message knows of.
-pub(super) fn fill_givens(view: &NodeView<'_>, givens: &mut Givens) {
-    let me = view.me.id;
+pub(super) fn fill_given_state(view: &NodeView<'_>, given_state: &mut GivenState) {
+    let me = view.node.id;
     let promised = view.own_ballot(&fields::PROMISED);
-    givens.set_cell("promise", me, StateCell::new(promised).with_hue(promised.map_or(NO_HUE, Ballot::hue)));
-    givens.set_cell("applied", me, StateCell::new(view.own_field(&fields::APPLIED)));
+    given_state.set_cell(
+        "promise",
+        me,
+        StateCell::new(promised).with_hue(promised.map_or(NO_HUE, Ballot::hue)),
+    );
+    given_state.set_cell("applied", me, StateCell::new(view.own_field(&fields::APPLIED)));
 
     // A decision replaces the accepted proposal of its slot.
-    set_proposals(givens, me, &own_proposals(view));
-    if !givens.only_persistent {
+    set_proposals(given_state, me, &own_proposals(view));
+    if !given_state.only_persistent {
         for (slot, value) in decided(view) {
-            set_slot(givens, slot, me, decided_tile(&value));
+            set_slot(given_state, slot, me, decided_tile(&value));
         }
     }
     if let Some(sender) = view.sender() {
-        fill_sender(view, sender, givens);
+        fill_sender(view, sender, given_state);
     }
 
-    if !givens.table.grid.columns.is_empty() {
-        givens.legend.insert(0, "table.legend-slots-example".into());
+    if !given_state.table.grid.columns.is_empty() {
+        given_state.legend.insert(0, "table.legend-slots-example".into());
     }
-    givens.round = round(view);
+    given_state.round = round(view);
 }
 
 /// Shows what the message reveals about its sender.
-fn fill_sender(view: &NodeView<'_>, sender: NodeId, givens: &mut Givens) {
+fn fill_sender(view: &NodeView<'_>, sender: NodeId, given_state: &mut GivenState) {
     let ballot = view.message_ballot("ballot");
 
     // This gives the sender a row even if its Promise reports nothing.
     if view.message_kind() == "promise"
         && let Some(ballot) = ballot
     {
-        givens.set_cell("promise", sender, StateCell::new(ballot).with_hue(ballot.hue()));
+        given_state.set_cell("promise", sender, StateCell::new(ballot).with_hue(ballot.hue()));
     }
-    set_proposals(givens, sender, &reported_proposals(view));
+    set_proposals(given_state, sender, &reported_proposals(view));
 
     // Slots count from 1, and a message without a slot reads as 0.
     let has_slot = slot(view) > 0;
@@ -83,23 +87,23 @@ fn fill_sender(view: &NodeView<'_>, sender: NodeId, givens: &mut Givens) {
         } else {
             proposal_tile(ballot, &value)
         };
-        set_slot(givens, slot(view), sender, tile);
+        set_slot(given_state, slot(view), sender, tile);
     }
 }
 
-fn set_proposals(givens: &mut Givens, node: NodeId, proposals: &Proposals) {
+fn set_proposals(given_state: &mut GivenState, node: NodeId, proposals: &Proposals) {
     for (slot, proposal) in proposals {
-        set_slot(givens, *slot, node, proposal_tile(Some(proposal.ballot), &proposal.value));
+        set_slot(given_state, *slot, node, proposal_tile(Some(proposal.ballot), &proposal.value));
     }
 }
 
 /// Sets a node's tile in a slot. All earlier slots get a column too, so that gaps are visible.
-fn set_slot(givens: &mut Givens, slot: u64, node: NodeId, tile: Tile) {
-    let first_without_column = givens.table.grid.len + 1;
+fn set_slot(given_state: &mut GivenState, slot: u64, node: NodeId, tile: Tile) {
+    let first_without_column = given_state.table.grid.len + 1;
     for empty_slot in first_without_column..slot {
-        givens.set_tile(empty_slot, slot_heading(empty_slot), node, None);
+        given_state.set_tile(empty_slot, slot_heading(empty_slot), node, None);
     }
-    givens.set_tile(slot, slot_heading(slot), node, Some(tile));
+    given_state.set_tile(slot, slot_heading(slot), node, Some(tile));
 }
 
 fn slot_heading(slot: u64) -> UiText {

@@ -81,7 +81,7 @@ pub(super) fn completes_quorum(view: &NodeView<'_>) -> bool {
 
 /// Whether the only reported values are the node's own and the one in the message, both of which the question shows.
 pub(super) fn knows_all_reports(view: &NodeView<'_>) -> bool {
-    let has_only_own_promise = promises(view).iter().all(|node| node == view.me.id);
+    let has_only_own_promise = promises(view).iter().all(|node| node == view.node.id);
     has_only_own_promise && own_accepted_ballot(view) < view.message_ballot("ballot")
 }
 
@@ -125,7 +125,7 @@ pub(super) fn confirmed_acceptors(view: &NodeView<'_>) -> NodeSet {
 pub(super) fn known_acceptors(view: &NodeView<'_>) -> NodeSet {
     let mut acceptors = confirmed_acceptors(view);
     if own_accepted_ballot(view) == view.message_ballot("ballot") {
-        acceptors.insert(view.me.id);
+        acceptors.insert(view.node.id);
     }
     acceptors
 }
@@ -161,7 +161,7 @@ pub(super) fn earlier_acceptors(view: &NodeView<'_>) -> NodeSet {
     for node in NodeId::all(view.node_count as u8) {
         if let Some(flag) =
             fields::ACCEPTANCES.nodes_in_epoch([node].into_iter().collect(), ballot_key).next()
-            && view.me.read(flag) == Datum::Flag(true)
+            && view.node.read(flag) == Datum::Flag(true)
         {
             acceptors.insert(node);
         }

@@ -5,7 +5,7 @@ use super::conditions::{earlier_acceptors, own_accepted_ballot, promises, sender
 use crate::model::overview::{StateCell, Tile};
 use crate::model::{Ballot, Datum, NodeId, UiText};
 use crate::protocol::paxos::fields;
-use crate::teaching::practice::givens::{Givens, NO_HUE, round_in_phase};
+use crate::teaching::practice::given_state::{GivenState, NO_HUE, round_in_phase};
 use crate::teaching::practice::view::{NodeView, record_field};
 
 const PHASES: [&str; 4] = ["tracker.prepare", "tracker.promise", "tracker.propose", "tracker.decide"];
@@ -27,17 +27,21 @@ pub(super) fn text_arguments(view: &NodeView<'_>) -> Vec<(&'static str, Datum)> 
 }
 
 /// Shows the node's state, and a column for each ballot that it or the message knows of.
-pub(super) fn fill_givens(view: &NodeView<'_>, givens: &mut Givens) {
-    let me = view.me.id;
+pub(super) fn fill_given_state(view: &NodeView<'_>, given_state: &mut GivenState) {
+    let me = view.node.id;
     let promised = view.own_ballot(&fields::PROMISED);
-    givens.set_cell("promise", me, StateCell::new(promised).with_hue(promised.map_or(NO_HUE, Ballot::hue)));
-    givens.set_cell("accepted", me, accepted_cell(view));
+    given_state.set_cell(
+        "promise",
+        me,
+        StateCell::new(promised).with_hue(promised.map_or(NO_HUE, Ballot::hue)),
+    );
+    given_state.set_cell("accepted", me, accepted_cell(view));
     if view.message_kind() == "accepted" {
-        givens.set_cell("decided", me, StateCell::new(view.own_field(&fields::DECIDED)));
+        given_state.set_cell("decided", me, StateCell::new(view.own_field(&fields::DECIDED)));
     }
 
-    if !givens.only_persistent {
-        fill_ballots(view, givens);
+    if !given_state.only_persistent {
+        fill_ballots(view, given_state);
     }
 }
 
@@ -48,18 +52,18 @@ fn accepted_cell(view: &NodeView<'_>) -> StateCell {
 }
 
 /// Shows what the node and the sender have done in each ballot, and the phase of the message's ballot.
-fn fill_ballots(view: &NodeView<'_>, givens: &mut Givens) {
+fn fill_ballots(view: &NodeView<'_>, given_state: &mut GivenState) {
     let Some(sender) = view.sender() else { return };
     let Some(ballot) = view.message_ballot("ballot") else { return };
 
     // An acceptance replaces the promise of the same ballot.
     if let Some(promised) = view.own_ballot(&fields::PROMISED) {
-        set_ballot(givens, view.me.id, promised, "table.promised", Datum::Nothing);
+        set_ballot(given_state, view.node.id, promised, "table.promised", Datum::Nothing);
     }
     if let Some(accepted) = own_accepted_ballot(view) {
         set_ballot(
-            givens,
-            view.me.id,
+            given_state,
+            view.node.id,
             accepted,
             "table.accepted-value",
             view.own_field(&fields::ACCEPTED_VALUE),
@@ -74,18 +78,24 @@ fn fill_ballots(view: &NodeView<'_>, givens: &mut Givens) {
         // The only other message that a question is about is Accepted.
         _ => ("table.accepted-value", "tracker.propose"),
     };
-    set_ballot(givens, sender, ballot, message_key, view.message_field("value"));
+    set_ballot(given_state, sender, ballot, message_key, view.message_field("value"));
     if let Some(reported) = sender_accepted_ballot(view) {
-        set_ballot(givens, sender, reported, "table.accepted-value", view.message_field("accepted_value"));
+        set_ballot(
+            given_state,
+            sender,
+            reported,
+            "table.accepted-value",
+            view.message_field("accepted_value"),
+        );
     }
 
     let title = UiText::plain("tracker.ballot").with("ballot", ballot);
-    givens.round = Some(round_in_phase(title, &PHASES, phase));
+    given_state.round = Some(round_in_phase(title, &PHASES, phase));
 }
 
 /// Sets a node's tile in the column of a ballot to the catalog text with this key, which may mention the value.
-fn set_ballot(givens: &mut Givens, node: NodeId, ballot: Ballot, key: &'static str, value: Datum) {
+fn set_ballot(given_state: &mut GivenState, node: NodeId, ballot: Ballot, key: &'static str, value: Datum) {
     let heading = UiText::plain("table.ballot").with("ballot", ballot);
     let tile = Tile::new(UiText::plain(key).with("value", value), ballot.hue());
-    givens.set_tile(ballot.to_key(), heading, node, Some(tile));
+    given_state.set_tile(ballot.to_key(), heading, node, Some(tile));
 }

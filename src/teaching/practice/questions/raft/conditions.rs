@@ -46,7 +46,7 @@ pub(super) fn prev_log_index(view: &NodeView<'_>) -> u64 {
 
 /// The index up to which an AppendEntries describes the leader's log.
 pub(super) fn last_sent_index(view: &NodeView<'_>) -> u64 {
-    view.entries().last_index()
+    view.message_entries().last_index()
 }
 
 /// The nodes that have the entry which a response confirms, as far as the leader knows. Includes the leader and the
@@ -55,7 +55,7 @@ pub(super) fn holders(view: &NodeView<'_>) -> NodeSet {
     let confirmed = view.message_number("match_index");
     let Datum::PerNode(match_indexes) = view.own_field(&fields::MATCH) else { return NodeSet::default() };
     let followers = match_indexes.iter().filter(|(_, index)| *index >= confirmed).map(|(node, _)| node);
-    followers.chain([view.me.id]).chain(view.sender()).collect()
+    followers.chain([view.node.id]).chain(view.sender()).collect()
 }
 
 /// The leader's nextIndex or matchIndex for the sender.

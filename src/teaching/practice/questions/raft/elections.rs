@@ -10,21 +10,21 @@ use crate::model::{Activity, Datum, NodeFacts, NodeId};
 use crate::protocol::raft::{fields, rules};
 use crate::sim::Step;
 use crate::teaching::practice::questions::AnswerEffect::{
-    self, Described, LosesData, NotPersisted, Nothing, WithBugs,
+    self, IgnoresEvent, LosesData, NotPersisted, OnlyDescribed, WithBugs,
 };
 use crate::teaching::practice::questions::{
-    ExtraFact, Objective, PossibleAnswer, PracticeQuestion, Trap, always,
+    ExtraFact, MessagePurpose, PossibleAnswer, PracticeQuestion, Trap, always,
 };
 use crate::teaching::practice::rng::is_running_leader;
-use crate::teaching::practice::view::{NodeView, number};
+use crate::teaching::practice::view::{NodeView, number_or_zero};
 
 /// Whether a node grants its vote (§5.2, §5.4.1).
 pub(super) static VOTE: PracticeQuestion = PracticeQuestion {
     name: "vote",
-    about: "vote",
-    when: always,
+    event_kind: "vote",
+    applies_when: always,
     extra_facts: &[],
-    objective: LEADER,
+    purpose: LEADER,
     answers: &[
         // "Grant. I vote for the sender."
         PossibleAnswer::right_if("yes", grants_vote)
@@ -85,7 +85,7 @@ fn log_decides(view: &NodeView<'_>) -> bool {
 }
 
 fn has_voted_for_itself(view: &NodeView<'_>) -> bool {
-    voted_for(view) == Some(view.me.id)
+    voted_for(view) == Some(view.node.id)
 }
 
 /// Whether the node grants its vote although it voted for another candidate in an earlier term.
@@ -119,11 +119,11 @@ fn grants_to_equal_log(view: &NodeView<'_>) -> bool {
 /// What must be on disk before the answer to a candidate.
 pub(super) static PERSIST: PracticeQuestion = PracticeQuestion {
     name: "kept",
-    about: "vote",
+    event_kind: "vote",
     // For a repeated request, writing the same vote again and writing nothing would both be right.
-    when: |view| grants_new_vote(view) || is_newer_term(view) || refuses_without_change(view),
+    applies_when: |view| grants_new_vote(view) || is_newer_term(view) || refuses_without_change(view),
     extra_facts: &[],
-    objective: LEADER,
+    purpose: LEADER,
     answers: &[
         // "The sender's term and my vote for the sender."
         PossibleAnswer::right_if("vote", grants_vote)
@@ -174,9 +174,9 @@ fn keeps_term_and_vote(view: &NodeView<'_>, step: &Step) -> bool {
 
 /// The term and the vote after the step.
 fn term_and_vote_after(view: &NodeView<'_>, step: &Step) -> (u64, Option<NodeId>) {
-    let after = step.before_and_after.as_ref().map_or(view.me, |(_, after)| after);
+    let after = step.before_and_after.as_ref().map_or(view.node, |(_, after)| after);
     let vote = if let Some(Datum::Node(node)) = after.field(fields::VOTE.name) { Some(node) } else { None };
-    (number(after.field(fields::TERM.name)), vote)
+    (number_or_zero(after.field(fields::TERM.name)), vote)
 }
 
 /// The effect of counting a vote from an earlier term.
@@ -185,11 +185,11 @@ static COUNTS_OLD_VOTE: AnswerEffect = WithBugs(&[&rules::LATE_VOTE]);
 /// What a candidate does with the response to its RequestVote.
 pub(super) static VOTE_REPLY: PracticeQuestion = PracticeQuestion {
     name: "voted",
-    about: "vote-reply",
+    event_kind: "vote-reply",
     // Other nodes have several reasons to do nothing.
-    when: |view| view.has_role("candidate") || (is_same_term(view) && view.has_role("leader")),
+    applies_when: |view| view.has_role("candidate") || (is_same_term(view) && view.has_role("leader")),
     extra_facts: &[ExtraFact::new("heard-votes", always)],
-    objective: LEADER,
+    purpose: LEADER,
     answers: &[
         // "I count the vote and become the leader."
         PossibleAnswer::right_if("lead", wins_election)
@@ -199,18 +199,20 @@ pub(super) static VOTE_REPLY: PracticeQuestion = PracticeQuestion {
         // "I count the vote and remain a candidate."
         PossibleAnswer::right_if("wait", needs_more_votes)
             .by_rules(&[&rules::VOTES_MISSING])
-            .if_wrong(Nothing)
+            .if_wrong(IgnoresEvent)
             .if_wrong_when(|view| is_stale_term(view) && !has_enough_votes(view), COUNTS_OLD_VOTE),
         // "Nothing. I have already counted its vote."
         PossibleAnswer::right_if("same", |view| !is_newer_term(view) && is_counted(view))
             .by_rules(&[&rules::SAME_VOTE])
-            .if_wrong(Nothing),
+            .if_wrong(IgnoresEvent),
         // "Nothing. I am already the leader."
         PossibleAnswer::right_if("over", |view| view.has_role("leader"))
             .by_rules(&[&rules::NOT_CANDIDATE])
-            .if_wrong(Nothing),
+            .if_wrong(IgnoresEvent),
         // "Nothing. This reply is from an earlier term."
-        PossibleAnswer::right_if("old", is_stale_term).by_rules(&[&rules::STALE_REPLY]).if_wrong(Nothing),
+        PossibleAnswer::right_if("old", is_stale_term)
+            .by_rules(&[&rules::STALE_REPLY])
+            .if_wrong(IgnoresEvent),
         // "I become a follower. There is a higher term."
         PossibleAnswer::right_if("follow", is_newer_term)
             .by_rules(&[&rules::STEP_DOWN, &rules::NEWER_TERM])
@@ -223,7 +225,7 @@ pub(super) static VOTE_REPLY: PracticeQuestion = PracticeQuestion {
         // Among three nodes, the first vote from another node always wins, so there is nothing to count.
         Trap::new("votes", "enough-votes", |view| view.node_count == 5 && wins_election(view)),
         Trap::new("votes", "one-vote-short", |view| view.node_count == 5 && is_one_vote_short(view))
-            .only_for("wait"),
+            .only_for_answer("wait"),
         Trap::new("votes", "same-vote", |view| is_current_election(view) && is_counted(view)),
     ],
 };
@@ -275,21 +277,23 @@ fn is_vote_for_earlier_election(view: &NodeView<'_>) -> bool {
 /// How a candidate reacts to a leader.
 pub(super) static YIELD: PracticeQuestion = PracticeQuestion {
     name: "yield",
-    about: "append",
-    when: |view| view.has_role("candidate"),
+    event_kind: "append",
+    applies_when: |view| view.has_role("candidate"),
     extra_facts: &[],
-    objective: FOLLOWS,
+    purpose: FOLLOWS,
     answers: &[
         // "I become a follower of the sender."
         PossibleAnswer::right_if("follow", |view| !is_stale_term(view))
             .by_rules(&[&rules::CANDIDATE_YIELDS, &rules::NEWER_TERM])
-            .if_wrong(Described("practice.described.follows-old-leader"))
+            .if_wrong(OnlyDescribed("practice.described.follows-old-leader"))
             .recognized_by(|_, step| is_follower(step)),
         // "I remain a candidate. Its term is lower than mine."
-        PossibleAnswer::right_if("old", is_stale_term).by_rules(&[&rules::STALE_APPEND]).if_wrong(Nothing),
+        PossibleAnswer::right_if("old", is_stale_term)
+            .by_rules(&[&rules::STALE_APPEND])
+            .if_wrong(IgnoresEvent),
         // The leader has won this term, so it is no rival.
         // "I remain a candidate. Candidates ignore leaders."
-        PossibleAnswer::never_right("rival").if_wrong(Nothing),
+        PossibleAnswer::never_right("rival").if_wrong(IgnoresEvent),
     ],
     traps: &[
         Trap::new("terms", "yields", |view| !is_stale_term(view)),
@@ -304,18 +308,18 @@ fn is_follower(step: &Step) -> bool {
 }
 
 /// There is a leader in the term of the message, or in a later one.
-const LEADER: Objective = Objective {
-    reached: |sim, _, message| {
+const LEADER: MessagePurpose = MessagePurpose {
+    is_achieved: |sim, _, message| {
         let term = message.map_or(0, |message| message.epoch());
         let mut nodes = sim.config().node_ids().map(|node| sim.node(node));
         nodes.any(|node| is_running_leader(&node) && node.epoch >= term)
     },
-    text_key: "practice.slower.leader",
+    delay_text_key: "practice.slower.leader",
 };
 
 /// The node follows the leader of the newest term.
-const FOLLOWS: Objective = Objective {
-    reached: |sim, me, _| {
+const FOLLOWS: MessagePurpose = MessagePurpose {
+    is_achieved: |sim, me, _| {
         let mut nodes: Vec<NodeFacts> = sim.config().node_ids().map(|node| sim.node(node)).collect();
         let newest_term = nodes.iter().map(|node| node.epoch).max();
         nodes.retain(|node| Some(node.epoch) == newest_term);
@@ -324,5 +328,5 @@ const FOLLOWS: Objective = Objective {
             nodes.iter().any(|node| node.id == me && node.status.activity != Activity::Campaigning);
         has_stopped_campaigning && nodes.iter().any(is_running_leader)
     },
-    text_key: "practice.slower.follows",
+    delay_text_key: "practice.slower.follows",
 };

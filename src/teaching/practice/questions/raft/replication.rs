@@ -10,19 +10,19 @@ use super::conditions::{
 use crate::model::Datum;
 use crate::protocol::raft::{fields, rules};
 use crate::sim::Step;
-use crate::teaching::practice::questions::AnswerEffect::{self, Nothing, WithBugs};
+use crate::teaching::practice::questions::AnswerEffect::{self, IgnoresEvent, WithBugs};
 use crate::teaching::practice::questions::{
-    ExtraFact, Objective, PossibleAnswer, PracticeQuestion, Trap, UNSIMULATED, always,
+    ExtraFact, MessagePurpose, PossibleAnswer, PracticeQuestion, Trap, UNSIMULATED, always,
 };
-use crate::teaching::practice::view::{NodeView, number};
+use crate::teaching::practice::view::{NodeView, number_or_zero};
 
 /// What a follower does with the entries that it receives (§5.3).
 pub(super) static APPEND: PracticeQuestion = PracticeQuestion {
     name: "append",
-    about: "append",
-    when: |view| !view.has_role("candidate"),
+    event_kind: "append",
+    applies_when: |view| !view.has_role("candidate"),
     extra_facts: &[],
-    objective: REPLICATED,
+    purpose: REPLICATED,
     answers: &[
         // "Success. I append the new entries and delete nothing."
         PossibleAnswer::right_if("write", appends_entries)
@@ -69,7 +69,7 @@ fn accepts_entries(view: &NodeView<'_>) -> bool {
 
 /// Whether an entry in the message has a different term than the node's entry at the same index.
 fn has_conflict(view: &NodeView<'_>) -> bool {
-    view.entries().first_conflict(&view.log()).is_some()
+    view.message_entries().first_conflict(&view.log()).is_some()
 }
 
 fn has_all_entries(view: &NodeView<'_>) -> bool {
@@ -78,7 +78,7 @@ fn has_all_entries(view: &NodeView<'_>) -> bool {
 
 /// Whether the message is more than a heartbeat.
 fn has_entries(view: &NodeView<'_>) -> bool {
-    !view.entries().is_empty()
+    !view.message_entries().is_empty()
 }
 
 fn appends_entries(view: &NodeView<'_>) -> bool {
@@ -119,10 +119,10 @@ static NEVER_COMMITS: AnswerEffect = WithBugs(&[&rules::COMMIT_NEVER]);
 /// How far a follower commits.
 pub(super) static FOLLOWER_COMMIT: PracticeQuestion = PracticeQuestion {
     name: "follow",
-    about: "append",
-    when: |view| accepts_entries(view) && has_distinct_commit_answers(view),
+    event_kind: "append",
+    applies_when: |view| accepts_entries(view) && has_distinct_commit_answers(view),
     extra_facts: &[],
-    objective: COMMITTED,
+    purpose: COMMITTED,
     answers: &[
         // "The same as the leader's."
         PossibleAnswer::right_if("leader", commits_to_leader_commit)
@@ -188,18 +188,21 @@ fn commits_nothing(view: &NodeView<'_>) -> bool {
 
 /// The commit index after the step.
 fn commit_index_after(view: &NodeView<'_>, step: &Step) -> u64 {
-    let after = step.before_and_after.as_ref().map(|(_, after)| number(after.field(fields::COMMIT.name)));
+    let after =
+        step.before_and_after.as_ref().map(|(_, after)| number_or_zero(after.field(fields::COMMIT.name)));
     after.unwrap_or(own_commit(view))
 }
 
 /// Whether a leader commits the entry that a follower confirms.
 pub(super) static APPEND_SUCCESS: PracticeQuestion = PracticeQuestion {
     name: "copied",
-    about: "append-reply",
+    event_kind: "append-reply",
     // Among three nodes, every confirmation makes a majority.
-    when: |view| view.node_count == 5 && leads_this_term(view) && view.message_number("match_index") > 0,
+    applies_when: |view| {
+        view.node_count == 5 && leads_this_term(view) && view.message_number("match_index") > 0
+    },
     extra_facts: &[ExtraFact::new("heard-copies", always)],
-    objective: COMMITTED,
+    purpose: COMMITTED,
     answers: &[
         // "Yes. The entry is on a majority and is from my term."
         PossibleAnswer::right_if("yes", can_commit)
@@ -275,22 +278,24 @@ fn is_committed_after(view: &NodeView<'_>, step: &Step) -> bool {
 /// How a leader reacts to a rejection of entries.
 pub(super) static APPEND_REJECTED: PracticeQuestion = PracticeQuestion {
     name: "refused",
-    about: "append-reply",
-    when: |view| is_rejection(view) && (is_same_term(view) || view.has_role("leader")),
+    event_kind: "append-reply",
+    applies_when: |view| is_rejection(view) && (is_same_term(view) || view.has_role("leader")),
     extra_facts: &[ExtraFact::new("heard-mismatch", is_same_term), ExtraFact::new("heard-next", always)],
-    objective: REPLICATED,
+    purpose: REPLICATED,
     answers: &[
         // "I decrement nextIndex and retry."
         PossibleAnswer::right_if("back", |view| leads_this_term(view) && can_back_up(view))
             .by_rules(&[&rules::BACK_UP])
-            .if_wrong(Nothing)
+            .if_wrong(IgnoresEvent)
             .if_wrong_when(|view| !is_newer_term(view), UNSIMULATED),
         // "Nothing. I am not the leader."
         PossibleAnswer::right_if("over", has_stopped_leading)
             .by_rules(&[&rules::NOT_LEADING])
-            .if_wrong(Nothing),
+            .if_wrong(IgnoresEvent),
         // "Nothing. This reply is from an earlier term."
-        PossibleAnswer::right_if("old", is_stale_term).by_rules(&[&rules::STALE_REPLY]).if_wrong(Nothing),
+        PossibleAnswer::right_if("old", is_stale_term)
+            .by_rules(&[&rules::STALE_REPLY])
+            .if_wrong(IgnoresEvent),
         // "I step down. There is a higher term."
         PossibleAnswer::right_if("follow", is_newer_term)
             .by_rules(&[&rules::STEP_DOWN, &rules::NEWER_TERM])
@@ -316,20 +321,20 @@ fn can_back_up(view: &NodeView<'_>) -> bool {
 }
 
 /// The node and the sender have the same log.
-const REPLICATED: Objective = Objective {
-    reached: |sim, me, message| {
+const REPLICATED: MessagePurpose = MessagePurpose {
+    is_achieved: |sim, me, message| {
         let sender = message.map_or(me, |message| message.from());
         sim.node(me).log() == sim.node(sender).log()
     },
-    text_key: "practice.slower.copied",
+    delay_text_key: "practice.slower.copied",
 };
 
 /// The node has committed as much as the message allows.
-const COMMITTED: Objective = Objective {
-    reached: |sim, me, message| {
-        let match_index = number(message.and_then(|message| message.field("match_index")));
-        let leader_commit = number(message.and_then(|message| message.field("leader_commit")));
-        number(sim.node(me).field(fields::COMMIT.name)) >= match_index.max(leader_commit)
+const COMMITTED: MessagePurpose = MessagePurpose {
+    is_achieved: |sim, me, message| {
+        let match_index = number_or_zero(message.and_then(|message| message.field("match_index")));
+        let leader_commit = number_or_zero(message.and_then(|message| message.field("leader_commit")));
+        number_or_zero(sim.node(me).field(fields::COMMIT.name)) >= match_index.max(leader_commit)
     },
-    text_key: "practice.slower.committed",
+    delay_text_key: "practice.slower.committed",
 };

@@ -11,7 +11,9 @@ use super::conditions::{
 use crate::model::overview::{StateCell, Tile, TrackedRound};
 use crate::model::{Datum, Entry, NodeId, NodeSet, UiText};
 use crate::protocol::raft::fields;
-use crate::teaching::practice::givens::{Givens, NO_HUE, entry_tile, round_in_phase, uncommitted_tile};
+use crate::teaching::practice::given_state::{
+    GivenState, NO_HUE, entry_tile, round_in_phase, uncommitted_tile,
+};
 use crate::teaching::practice::view::NodeView;
 use crate::util::text::join;
 
@@ -44,53 +46,53 @@ fn confirmed_entries(view: &NodeView<'_>) -> Vec<(u64, Entry)> {
 }
 
 /// Shows the node's state and log, and the sender's as far as the message reveals them.
-pub fn fill_givens(view: &NodeView<'_>, givens: &mut Givens) {
-    fill_own_row(view, givens);
+pub fn fill_given_state(view: &NodeView<'_>, given_state: &mut GivenState) {
+    fill_own_row(view, given_state);
     if let Some(sender) = view.sender() {
-        fill_sender_row(view, sender, givens);
+        fill_sender_row(view, sender, given_state);
     }
 
-    if !givens.table.grid.columns.is_empty() {
-        givens.legend.insert(0, "practice.table.entries".into());
+    if !given_state.table.grid.columns.is_empty() {
+        given_state.legend.insert(0, "practice.table.entries".into());
     }
-    givens.round = round(view);
+    given_state.round = round(view);
 }
 
-fn fill_own_row(view: &NodeView<'_>, givens: &mut Givens) {
-    let me = view.me.id;
-    givens.set_cell("role", me, StateCell::new(view.own_field(&fields::ROLE)));
-    givens.set_cell("term", me, StateCell::new(own_term(view)).with_hue(own_term(view)));
-    givens.set_cell("vote", me, StateCell::new(view.own_field(&fields::VOTE)));
+fn fill_own_row(view: &NodeView<'_>, given_state: &mut GivenState) {
+    let me = view.node.id;
+    given_state.set_cell("role", me, StateCell::new(view.own_field(&fields::ROLE)));
+    given_state.set_cell("term", me, StateCell::new(own_term(view)).with_hue(own_term(view)));
+    given_state.set_cell("vote", me, StateCell::new(view.own_field(&fields::VOTE)));
 
     let is_election = matches!(view.message_kind(), "vote" | "vote-reply");
     if !is_election {
-        givens.set_cell("commit", me, StateCell::new(view.own_field(&fields::COMMIT)));
+        given_state.set_cell("commit", me, StateCell::new(view.own_field(&fields::COMMIT)));
     }
 
     if own_last_index(view) == 0 {
-        givens.set_cell("log", me, StateCell::of_text("practice.table.empty".into()));
+        given_state.set_cell("log", me, StateCell::of_text("practice.table.empty".into()));
     }
     for (index, entry) in view.log().slice(0, own_last_index(view)).to_vec() {
-        givens.set_entry(index, me, entry_tile(&entry));
+        given_state.set_entry(index, me, entry_tile(&entry));
     }
 }
 
-fn fill_sender_row(view: &NodeView<'_>, sender: NodeId, givens: &mut Givens) {
+fn fill_sender_row(view: &NodeView<'_>, sender: NodeId, given_state: &mut GivenState) {
     let term = view.message_number("term");
-    givens.set_cell("term", sender, StateCell::new(term).with_hue(term));
+    given_state.set_cell("term", sender, StateCell::new(term).with_hue(term));
 
-    for (index, entry) in confirmed_entries(view).into_iter().chain(view.entries().to_vec()) {
-        givens.set_entry(index, sender, entry_tile(&entry));
+    for (index, entry) in confirmed_entries(view).into_iter().chain(view.message_entries().to_vec()) {
+        given_state.set_entry(index, sender, entry_tile(&entry));
     }
 
     // Of the named entry only the term is known, and of those before it only that they exist.
     let named = named_entry(view);
     for index in 1..named.index {
-        givens.set_entry(index, sender, uncommitted_tile(String::new(), Some(UNKNOWN), NO_HUE));
+        given_state.set_entry(index, sender, uncommitted_tile(String::new(), Some(UNKNOWN), NO_HUE));
     }
     if named.index > 0 {
         let tile = uncommitted_tile(format!("t{}", named.term), Some(UNKNOWN), named.term);
-        givens.set_entry(named.index, sender, tile);
+        given_state.set_entry(named.index, sender, tile);
     }
 }
 
@@ -114,7 +116,8 @@ fn round(view: &NodeView<'_>) -> Option<TrackedRound> {
 
 /// The values that the sentences of Raft questions can mention, each under the name of its placeholder.
 pub fn text_arguments(view: &NodeView<'_>) -> Vec<(&'static str, Datum)> {
-    let sent_entries = join(view.entries().to_vec().iter().map(|(_, entry)| entry_label(entry)), ", ");
+    let sent_entries =
+        join(view.message_entries().to_vec().iter().map(|(_, entry)| entry_label(entry)), ", ");
     vec![
         // The message or request.
         ("new", sent_entries.into()),
@@ -149,7 +152,7 @@ fn nodes_in_request(view: &NodeView<'_>) -> NodeSet {
 /// How many entries the others have confirmed to the leader, such as `n2=3, n4=0`. They may have more.
 fn describe_match_indexes(view: &NodeView<'_>) -> Datum {
     let Datum::PerNode(match_indexes) = view.own_field(&fields::MATCH) else { return Datum::Nothing };
-    let followers = match_indexes.iter().filter(|(node, _)| *node != view.me.id);
+    let followers = match_indexes.iter().filter(|(node, _)| *node != view.node.id);
     join(followers.map(|(node, index)| format!("{node}={index}")), ", ").into()
 }
 

@@ -16,18 +16,18 @@ pub fn featured(lab: &Lab) -> Vec<MenuItem> {
     for featured in featured::of(lab.run.facts().profile) {
         let bug = featured.bug;
         // The bug of a story is not in the user's own run, where `enter` leads.
-        let checked = lab.run.facts().injected_bugs.contains(&bug) && !lab.run.can_leave_story();
+        let checked = lab.run.facts().injected_bugs.contains(&bug) && !lab.run.can_undo_out_of_bug_story();
         items.push(MenuItem {
-            heading: Some(featured.heading).filter(|heading| last_heading != Some(*heading)),
+            heading: Some(featured.heading_key).filter(|heading| last_heading != Some(*heading)),
             checked,
             description: std::iter::once(featured.consequence()).chain(bug.seen_in()).collect(),
-            ..item(bug.title(), LabCommand::TryBug(bug, !checked))
+            ..item(bug.title(), LabCommand::SetBug { bug, is_injected: !checked })
         });
-        last_heading = Some(featured.heading);
+        last_heading = Some(featured.heading_key);
     }
 
     let by_line =
-        item("algorithm.other-line".into(), LabCommand::Algorithm(AlgorithmCommand::NextChangeable));
+        item("algorithm.other-line".into(), LabCommand::Algorithm(AlgorithmCommand::NextLineWithBug));
     let key = DIGITS.get(items.len()).copied().unwrap_or("0");
     let heading = Some("failure.others");
     items.push(MenuItem { key, heading, ..by_line.described("algorithm.other-line-about") });
@@ -37,10 +37,10 @@ pub fn featured(lab: &Lab) -> Vec<MenuItem> {
 }
 
 /// The index of the featured bug after that of the story, or else of the one that the user has left.
-pub fn next_featured(lab: &Lab) -> Option<usize> {
+pub fn next_featured_index(lab: &Lab) -> Option<usize> {
     let bugs = || featured::of(lab.run.facts().profile).map(|featured| featured.bug);
-    let Some(story) = lab.run.story() else {
-        return bugs().position(|bug| Some(bug) == lab.run.stories.left_bug);
+    let Some(story) = lab.run.bug_story() else {
+        return bugs().position(|bug| Some(bug) == lab.run.stories.last_left_bug);
     };
 
     let index = bugs().position(|bug| story.subject.bugs.contains(&bug))?;
@@ -69,17 +69,17 @@ pub fn of_selected_line(lab: &Lab) -> Vec<MenuItem> {
 
 /// The line as it is, and the line that the bug puts in its place or after it.
 fn describe_change(code: &Pseudocode, line: &Line, bug: &InjectedBug) -> Vec<UiText> {
-    let Some(change) = line.change(bug.name) else { return Vec::new() };
-    let key = if !change.removes {
+    let Some(change) = line.change_by_bug(bug.name) else { return Vec::new() };
+    let key = if !change.removes_line {
         "algorithm.adds-after"
-    } else if change.adds {
+    } else if change.adds_line {
         "algorithm.replaces"
     } else {
         "algorithm.removes"
     };
 
     let mut texts = vec![UiText::plain(key).with("kind", UiText::plain(code.line_key(line)))];
-    if change.adds {
+    if change.adds_line {
         texts.push(
             UiText::plain("algorithm.new-line").with("kind", UiText::plain(code.change_key(line, change))),
         );

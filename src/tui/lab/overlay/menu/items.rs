@@ -21,12 +21,12 @@ const NO_COLUMN: usize = 1;
 const FIRST_SITUATION: usize = 4;
 
 /// A label that is the same in every language.
-pub fn literal(text: impl Into<String>) -> UiText {
+pub fn untranslated_label(text: impl Into<String>) -> UiText {
     UiText::plain("menu.name").with("name", text.into())
 }
 
 /// The item for a row of the table of actions. It is disabled if the action is impossible now.
-pub fn row_item(lab: &Lab, row: &ActionRow) -> MenuItem {
+pub fn item_for_action_row(lab: &Lab, row: &ActionRow) -> MenuItem {
     let command = row.command(lab);
     MenuItem {
         heading: None,
@@ -48,10 +48,10 @@ pub fn views(lab: &Lab) -> Vec<MenuItem> {
         _ => "menu.timeline-about",
     };
     let timeline =
-        item(UiText::plain(Pane::Timeline.title()), LabCommand::ToggleHistory).described(about_timeline);
+        item(UiText::plain(Pane::Timeline.title_key()), LabCommand::ToggleHistory).described(about_timeline);
 
     // Whichever page is open, the item closes it.
-    let open_page = panes.side().filter(|side| pages::GUARANTEES.contains(side));
+    let open_page = panes.side_pane().filter(|side| pages::GUARANTEE_PAGES.contains(side));
     let guarantees = pane_item(lab, open_page.unwrap_or(Pane::Guarantees)).described("menu.guarantees-about");
 
     let mut items = Vec::new();
@@ -60,7 +60,7 @@ pub fn views(lab: &Lab) -> Vec<MenuItem> {
     );
     items.push(pane_item(lab, Pane::Algorithm));
     items.push(MenuItem { checked: panes.has_timeline(), ..timeline });
-    items.push(MenuItem { label: UiText::plain(Pane::Guarantees.title()), ..guarantees });
+    items.push(MenuItem { label: UiText::plain(Pane::Guarantees.title_key()), ..guarantees });
     items.push(pane_item(lab, Pane::Clients));
     items.extend(action_item(lab, LabAction::Compare).map(|item| MenuItem {
         checked: lab.run.session().twin().is_some(),
@@ -77,15 +77,15 @@ pub fn views(lab: &Lab) -> Vec<MenuItem> {
 
 fn pane_item(lab: &Lab, pane: Pane) -> MenuItem {
     MenuItem {
-        checked: lab.panes.side() == Some(pane),
+        checked: lab.panes.side_pane() == Some(pane),
         description: vec![UiText::plain(format!("help.{}", pane.name()))],
-        ..item(UiText::plain(pane.title()), LabCommand::TogglePane(pane))
+        ..item(UiText::plain(pane.title_key()), LabCommand::TogglePane(pane))
     }
 }
 
-pub fn printed_item(lab: &Lab, view: &PrintedView) -> MenuItem {
+pub fn printed_view_item(lab: &Lab, view: &PrintedView) -> MenuItem {
     MenuItem {
-        checked: lab.panes.side() == Some(Pane::Printed) && lab.panes.printed() == view.name,
+        checked: lab.panes.side_pane() == Some(Pane::Printed) && lab.panes.printed_view() == view.name,
         description: vec![UiText::plain(format!("complete.show-{}", view.name))],
         ..item(UiText::plain(format!("pane.{}", view.name)), LabCommand::TogglePrintedView(view.name))
     }
@@ -120,7 +120,7 @@ pub fn options(lab: &Lab) -> Vec<MenuItem> {
 }
 
 /// One item for each number of nodes, so that the number is its key. Each starts a new run.
-pub fn sizes(lab: &Lab) -> Vec<MenuItem> {
+pub fn cluster_sizes(lab: &Lab) -> Vec<MenuItem> {
     (1..=usize::from(MAX_NODES)).map(|nodes| size_item(lab, nodes)).collect()
 }
 
@@ -189,14 +189,14 @@ pub fn situation_item(lab: &Lab, situation: &'static Situation) -> MenuItem {
     let description = vec![UiText::plain(format!("situation.{}-about", situation.name))];
     MenuItem {
         description,
-        ..item(label, LabCommand::Situation(situation.for_cluster(&lab.run.facts().config)))
+        ..item(label, LabCommand::OpenSituation(situation.for_cluster(&lab.run.facts().config)))
     }
 }
 
 /// The item for an action, if the protocol has it.
 pub fn action_item(lab: &Lab, action: LabAction) -> Option<MenuItem> {
     let row = action.row();
-    row.exists_in(lab.run.facts().profile).then(|| row_item(lab, row))
+    row.exists_in_protocol(lab.run.facts().profile).then(|| item_for_action_row(lab, row))
 }
 
 /// One item per protocol. Each starts a new run, and Paxos has the same form as on the home screen.
@@ -215,14 +215,14 @@ fn protocol_item(entry: &'static ProtocolEntry) -> MenuItem {
 
 /// The nodes that the selected node may name as leader when its timer fires. Only an injected bug offers this
 /// choice.
-pub fn leaders(lab: &Lab) -> Vec<MenuItem> {
+pub fn leader_choices(lab: &Lab) -> Vec<MenuItem> {
     let node = lab.run.facts().node(lab.selection.node);
     let Some((timer, _)) = node.and_then(|node| node.timers.first()) else { return Vec::new() };
 
     let mut items = Vec::new();
     for leader in lab.run.session().cluster().timeout_choices(timer).iter() {
         let command = ScriptCommand::Event(Event::Timeout(lab.selection.node, timer, Some(leader)));
-        items.push(item(literal(command.to_string()), LabCommand::Run(command)));
+        items.push(item(untranslated_label(command.to_string()), LabCommand::Run(command)));
     }
     items
 }

@@ -22,9 +22,9 @@ pub fn items(lab: &Lab) -> Vec<MenuItem> {
         items.push(isolate_item(lab));
     }
 
-    let groups = item("network.groups".into(), LabCommand::Groups);
+    let groups = item("network.groups".into(), LabCommand::OpenPartitionEditor);
     items.push(groups.described("network.groups-about"));
-    let links = item("network.links".into(), LabCommand::Links);
+    let links = item("network.links".into(), LabCommand::OpenLinkMatrix);
     items.push(links.described("network.links-about"));
     if lab.run.facts().nodes.len() > 1 {
         items.extend([slow_item(lab), loss_item(lab)]);
@@ -32,7 +32,7 @@ pub fn items(lab: &Lab) -> Vec<MenuItem> {
 
     // Healing comes first with a digit of its own, so that all other items keep theirs.
     assign_digits(&mut items);
-    if !lab.run.is_network_whole() {
+    if !lab.run.is_network_healthy() {
         let heal =
             command_item(lab, "network.heal".into(), "network.heal-about".into(), lab.run.heal_command());
         items.insert(0, MenuItem { key: "0", ..heal });
@@ -72,7 +72,7 @@ fn slow_item(lab: &Lab) -> MenuItem {
 
 /// Makes the network lossy, or reliable again.
 fn loss_item(lab: &Lab) -> MenuItem {
-    if lab.run.loss() > 0 {
+    if lab.run.loss_percent() > 0 {
         return command_item(
             lab,
             "network.no-loss".into(),
@@ -86,7 +86,7 @@ fn loss_item(lab: &Lab) -> MenuItem {
 
 /// The item for a command. It is disabled if the lesson forbids the command.
 fn command_item(lab: &Lab, label: UiText, about: UiText, command: ScriptCommand) -> MenuItem {
-    match lab.run.mode.forbidden(&command) {
+    match lab.run.mode.why_forbidden(&command) {
         Some(reason) => {
             MenuItem { disabled: true, ..item(label, LabCommand::Refuse(reason)).described(about) }
         }

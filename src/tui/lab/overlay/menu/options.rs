@@ -7,7 +7,7 @@ use crate::tui::action::LabCommand;
 use crate::tui::lab::Lab;
 
 /// How the command that sets an option begins.
-pub const COMMAND: &str = "cluster option=";
+pub const SET_OPTION_PREFIX: &str = "cluster option=";
 
 /// The keywords that an option could have instead of its value.
 fn other_values(option: &ProtocolOption, lab: &Lab) -> Vec<&'static str> {
@@ -49,7 +49,7 @@ fn example(option: &ProtocolOption, lab: &Lab) -> Option<&'static str> {
 pub fn items(lab: &Lab) -> Vec<MenuItem> {
     let mut items = Vec::new();
     for option in lab.run.facts().profile.options {
-        let command = format!("{COMMAND}{}=", option.name);
+        let command = format!("{SET_OPTION_PREFIX}{}=", option.name);
         let mut add = |value, action| {
             items.push(item(label(option, value), action).described(description(option, lab)))
         };
@@ -58,7 +58,7 @@ pub fn items(lab: &Lab) -> Vec<MenuItem> {
             add(value, LabCommand::RunText(format!("{command}{value}")));
         }
         if let Some(example) = example(option, lab) {
-            add("…", LabCommand::Prompt(command, example.into()));
+            add("…", LabCommand::OpenPrompt { prefix: command, text: example.into() });
         }
     }
     items

@@ -1,6 +1,8 @@
 //! The items of the palette, which finds any action, node, question, situation, command or lesson by name.
 
-use super::items::{literal, printed_item, row_item, situation_item, sizes};
+use super::items::{
+    cluster_sizes, item_for_action_row, printed_view_item, situation_item, untranslated_label,
+};
 use super::{DIGITS, MenuItem, item, network, options, questions};
 use crate::i18n::Language;
 use crate::model::UiText;
@@ -43,14 +45,14 @@ const ON_SELECTION: [LabAction; 16] = [
 ];
 
 /// What only typing finds: every theme, node, question, option, situation and script command.
-pub fn other_items(lab: &Lab) -> Vec<MenuItem> {
+pub fn search_only_items(lab: &Lab) -> Vec<MenuItem> {
     let mut items: Vec<MenuItem> = ThemeName::all().map(theme_item).collect();
     items.extend(node_items(lab));
-    items.extend(history_views(lab.run.facts().profile).map(|view| printed_item(lab, view)));
+    items.extend(history_views(lab.run.facts().profile).map(|view| printed_view_item(lab, view)));
 
     items.extend(questions::all(lab));
-    if lab.run.mode.forbidden(&ScriptCommand::Reset).is_none() {
-        items.extend(sizes(lab));
+    if lab.run.mode.why_forbidden(&ScriptCommand::Reset).is_none() {
+        items.extend(cluster_sizes(lab));
         items.extend(options::items(lab));
         items.extend(situations::all().map(|situation| situation_item(lab, situation)));
     }
@@ -64,11 +66,11 @@ pub fn other_items(lab: &Lab) -> Vec<MenuItem> {
 /// The rows of the table of actions, and the faults of the network. The palette lists these while nothing is typed.
 pub fn action_items(lab: &Lab) -> Vec<MenuItem> {
     let mut rows: Vec<&ActionRow> =
-        Mode::of(lab).rows().filter(|row| row.exists_in(lab.run.facts().profile)).collect();
+        Mode::of(lab).rows().filter(|row| row.exists_in_protocol(lab.run.facts().profile)).collect();
     rows.sort_by_key(|row| {
         ON_SELECTION.iter().position(|action| *action == row.action).unwrap_or(usize::MAX)
     });
-    if lab.run.is_opened_run() {
+    if lab.run.is_from_script_or_trace() {
         // A lecturer returns to the script's start after opening it, and after each experiment.
         rows.sort_by_key(|row| row.action != LabAction::FirstStep);
     }
@@ -76,7 +78,8 @@ pub fn action_items(lab: &Lab) -> Vec<MenuItem> {
     let mut items = Vec::new();
     for row in rows {
         if !UNLISTED_ACTIONS.contains(&row.action) && !is_shadowed(row, lab) {
-            items.push(MenuItem { key: row.label().unwrap_or_default(), ..row_item(lab, row) });
+            items
+                .push(MenuItem { key: row.key_label().unwrap_or_default(), ..item_for_action_row(lab, row) });
         }
     }
 
@@ -91,8 +94,8 @@ pub fn action_items(lab: &Lab) -> Vec<MenuItem> {
 
 /// Whether the key of a row stands for another row now.
 fn is_shadowed(row: &ActionRow, lab: &Lab) -> bool {
-    let Some(label) = row.label() else { return false };
-    let (event, _) = keys::key(label);
+    let Some(label) = row.key_label() else { return false };
+    let (event, _) = keys::key_by_label(label);
     keys::resolve(lab, event).is_some_and(|(action, _)| action != row.action)
 }
 
@@ -114,16 +117,19 @@ fn is_allowed(lab: &Lab, choice: &Suggestion) -> bool {
     let line = format!("{}{}", choice.text, if needs_argument { " 1" } else { "" });
 
     let Ok(Some(command)) = parse::parse(&line, &lab.run.session().grammar()) else { return true };
-    lab.run.mode.forbidden(&command).is_none()
+    lab.run.mode.why_forbidden(&command).is_none()
 }
 
 /// The item for a script command. One that needs more arguments opens the prompt.
 fn command_item(suggestion: Suggestion) -> MenuItem {
     let text = suggestion.text;
     let command = if suggestion.needs_more {
-        item(literal(format!("{text} …")), LabCommand::Prompt(":".into(), format!("{text} ")))
+        item(
+            untranslated_label(format!("{text} …")),
+            LabCommand::OpenPrompt { prefix: ":".into(), text: format!("{text} ") },
+        )
     } else {
-        item(literal(text.clone()), LabCommand::RunText(text))
+        item(untranslated_label(text.clone()), LabCommand::RunText(text))
     };
     MenuItem { key: ":", ..command.described(suggestion.description) }
 }

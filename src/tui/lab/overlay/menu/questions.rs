@@ -1,7 +1,7 @@
 //! The items of the menus that `w` opens: questions about the run, which [`crate::explain::why`] answers.
 
 use super::{MenuItem, item};
-use crate::explain::why::question::{self, Focus, Question, Survey};
+use crate::explain::why::question::{self, Question, QuestionCollector, ScreenContext};
 use crate::model::UiText;
 use crate::tui::action::{LabCommand, MenuKind};
 use crate::tui::lab::Lab;
@@ -11,7 +11,7 @@ use crate::tui::lab::panes::explanation::command::ExplanationCommand;
 pub fn offered(lab: &Lab) -> Vec<MenuItem> {
     let history = lab.run.session().history();
     let mut questions = survey(lab).offered();
-    if let Some((opening, moments)) = &lab.run.opening_question
+    if let Some((opening, moments)) = &lab.run.question_about_opened_run
         && *moments == history.len()
     {
         questions.insert(0, opening.clone());
@@ -29,8 +29,8 @@ pub fn all(lab: &Lab) -> Vec<MenuItem> {
     survey(lab).all().into_iter().map(question_item).collect()
 }
 
-fn survey(lab: &Lab) -> Survey<'_> {
-    Survey::new(
+fn survey(lab: &Lab) -> QuestionCollector<'_> {
+    QuestionCollector::new(
         lab.run.session().history(),
         lab.run.facts(),
         focus(lab),
@@ -39,14 +39,14 @@ fn survey(lab: &Lab) -> Survey<'_> {
 }
 
 /// What the user is looking at, which decides what the questions are about.
-fn focus(lab: &Lab) -> Focus {
-    Focus {
-        first_step: lab
+fn focus(lab: &Lab) -> ScreenContext {
+    ScreenContext {
+        first_explained_step: lab
             .run
             .shown_explanation()
             .map_or(lab.run.facts().step, |explanation| explanation.first_step),
-        node: lab.selection.node,
-        message: lab.selection.message(&lab.run).map(|in_flight| in_flight.message.id()),
+        selected_node: lab.selection.node,
+        selected_message: lab.selection.message(&lab.run).map(|in_flight| in_flight.message.id()),
     }
 }
 

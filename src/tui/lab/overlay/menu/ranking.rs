@@ -4,7 +4,7 @@
 use super::{MenuItem, options, palette};
 use crate::i18n::{Language, MessageCatalog};
 use crate::sim::parse;
-use crate::teaching::lesson::index::{self, Document, Found, ItemIndex, Role};
+use crate::teaching::lesson::index::{self, Document, ItemIndex, MatchTarget, Role};
 use crate::tui::action::{LabCommand, UiCommand};
 
 /// The largest number of lessons among the results.
@@ -55,16 +55,18 @@ pub fn matching(
 
     let results = if typed.is_empty() { Vec::new() } else { index.search(query, items, describe) };
     let is_name = !listed.is_empty()
-        || results.iter().any(|result| result.is_named && matches!(result.found, Found::Item(_)));
-    let is_title = results.first().is_some_and(|result| result.is_named);
+        || results
+            .iter()
+            .any(|result| result.name_matches_all_terms && matches!(result.target, MatchTarget::Item(_)));
+    let is_title = results.first().is_some_and(|result| result.name_matches_all_terms);
     let guess = if is_name || is_title { None } else { best_by_words(items, main_items, index, typed) };
     listed.extend(guess.map(|position| (Tier::RelatedMain, items[position].clone())));
 
     let mut lessons = 0;
     let mut verbs: Vec<&str> = Vec::new();
     for result in results {
-        match (result.found, lesson_language) {
-            (Found::Item(position), _) if !is_exact(&items[position]) && guess != Some(position) => {
+        match (result.target, lesson_language) {
+            (MatchTarget::Item(position), _) if !is_exact(&items[position]) && guess != Some(position) => {
                 let verb = line(&items[position]).and_then(|line| line.split_whitespace().next());
                 let similar = verbs.iter().filter(|earlier| Some(**earlier) == verb).count();
                 verbs.extend(verb);
@@ -72,7 +74,7 @@ pub fn matching(
                 let tier = if similar >= MAX_SIMILAR {
                     Tier::Similar
                 } else {
-                    match (result.is_named, position < main_items) {
+                    match (result.name_matches_all_terms, position < main_items) {
                         (true, true) => Tier::NamedMain,
                         (true, false) => Tier::Named,
                         (false, true) => Tier::RelatedMain,
@@ -81,11 +83,11 @@ pub fn matching(
                 };
                 listed.push((tier, items[position].clone()));
             }
-            (Found::Lesson(card), Some(language)) if lessons < MAX_LESSONS => {
+            (MatchTarget::Lesson(card), Some(language)) if lessons < MAX_LESSONS => {
                 lessons += 1;
                 listed.push((Tier::Related, palette::lesson_item(card, language)));
             }
-            (Found::Item(_) | Found::Lesson(_), _) => {}
+            (MatchTarget::Item(_) | MatchTarget::Lesson(_), _) => {}
         }
     }
 
@@ -113,7 +115,8 @@ fn best_by_words(
         return None;
     }
     let is_action = |position: usize| {
-        position < main_items || line(&items[position]).is_some_and(|line| line.starts_with(options::COMMAND))
+        position < main_items
+            || line(&items[position]).is_some_and(|line| line.starts_with(options::SET_OPTION_PREFIX))
     };
 
     let mut scores = vec![0.0_f32; items.len()];
@@ -121,8 +124,8 @@ fn best_by_words(
         let mut named = Vec::new();
         // The space keeps the word from being completed.
         for result in index.search(&format!("{word} "), items, describe) {
-            if let Found::Item(position) = result.found
-                && result.is_named
+            if let MatchTarget::Item(position) = result.target
+                && result.name_matches_all_terms
                 && is_action(position)
             {
                 named.push(position);
@@ -141,7 +144,7 @@ fn best_by_words(
 fn describe(item: &MenuItem, catalog: &MessageCatalog) -> Document {
     // A command that injects a bug must not be found through its description.
     let description: &[_] = if injected_bug(item).is_some() { &[] } else { &item.description };
-    let mut document = index::describe(&item.label, description, catalog);
+    let mut document = index::item_document(&item.label, description, catalog);
 
     if let Some(name) = bug(item) {
         document.extend(index::keywords(&format!("bug.{name}.title"), catalog));
@@ -161,8 +164,10 @@ fn describe(item: &MenuItem, catalog: &MessageCatalog) -> Document {
 fn line(item: &MenuItem) -> Option<&str> {
     match &item.command {
         UiCommand::LabCommand(LabCommand::RunText(line)) => Some(line),
-        UiCommand::LabCommand(LabCommand::Prompt(prefix, line)) if prefix == ":" => Some(line),
-        UiCommand::LabCommand(LabCommand::Prompt(prefix, _)) if prefix.starts_with(options::COMMAND) => {
+        UiCommand::LabCommand(LabCommand::OpenPrompt { prefix, text: line }) if prefix == ":" => Some(line),
+        UiCommand::LabCommand(LabCommand::OpenPrompt { prefix, text: _ })
+            if prefix.starts_with(options::SET_OPTION_PREFIX) =>
+        {
             Some(prefix)
         }
         _ => None,

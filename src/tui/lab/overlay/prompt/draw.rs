@@ -14,7 +14,7 @@ use crate::model::UiText;
 use crate::session::describe;
 use crate::tui::action::UiCommand;
 use crate::tui::lab::context::Context;
-use crate::tui::widgets::frame::SIDES;
+use crate::tui::widgets::frame::SIDE_MARGINS;
 use crate::tui::widgets::list::{List, ListItem, inner_width, window_height};
 use crate::tui::widgets::paint::{Painter, below, to_rect, wrapped_lines};
 use crate::tui::widgets::touch::capitalized;
@@ -41,7 +41,7 @@ impl Prompt {
         match self.above(screen_width, cx) {
             Above::Remark(lines) => lines.len() as u16,
             Above::List(list) if list.items.is_empty() => 0,
-            Above::List(list) => window_height(list.rows(inner_width(screen_width))),
+            Above::List(list) => window_height(list.needed_rows(inner_width(screen_width))),
         }
     }
 
@@ -58,8 +58,8 @@ impl Prompt {
             _ if window.is_empty() => {}
             Above::Remark(lines) => {
                 let area = below(window, window.height.saturating_sub(lines.len() as u16));
-                painter.clear(area, cx.theme.raised);
-                painter.lines(area.inner(SIDES), &lines);
+                painter.clear(area, cx.theme.window_background);
+                painter.lines(area.inner(SIDE_MARGINS), &lines);
             }
             Above::List(list) => {
                 let title = cx.catalog.get(if self.is_search() { "keys.search" } else { "keys.line" });
@@ -67,7 +67,7 @@ impl Prompt {
             }
         }
 
-        painter.clear(Rect { y: last_row, height: 1, ..screen }, cx.theme.raised);
+        painter.clear(Rect { y: last_row, height: 1, ..screen }, cx.theme.window_background);
         let card = self
             .request
             .and_then(|route| painter.hit_map.cards.iter().find(|(node, _)| *node == route.node()));
@@ -125,7 +125,7 @@ impl Prompt {
         let style =
             if self.input.is_placeholder() { theme.strong.patch(theme.selected) } else { theme.strong };
         let end = painter.put(screen, (start, y), &visible.text, style);
-        painter.hit_map.cursor = Some((start + visible.cursor, y));
+        painter.hit_map.text_cursor = Some((start + visible.cursor, y));
         end
     }
 
@@ -152,7 +152,7 @@ impl Prompt {
         // Without colors, a highlighted field would merge with the leader's card.
         let style = if theme.has_backgrounds() { theme.highlight } else { theme.strong.underlined() };
         painter.put(row, (field_x, row.y), &field, style);
-        painter.hit_map.cursor = Some((field_x + 1 + visible.cursor, row.y));
+        painter.hit_map.text_cursor = Some((field_x + 1 + visible.cursor, row.y));
     }
 
     /// Names the prompt's keys at the right of the input, if that leaves room for them.
@@ -169,9 +169,9 @@ impl Prompt {
 
         // Each hint ends with the key that submits and the one that cancels. Both can be clicked.
         let mut end = painter.put(screen, (start, y), &hint, if is_alone { theme.key } else { theme.dim });
-        for (key, command) in hint.rsplit(HINT_GAP).zip([UiCommand::Close, UiCommand::Open]) {
+        for (key, command) in hint.rsplit(HINT_GAP).zip([UiCommand::Close, UiCommand::OpenSelected]) {
             let columns = width(key) as u16;
-            painter.click(Rect::new(end.saturating_sub(columns), y, columns, 1), Some(command));
+            painter.register_click(Rect::new(end.saturating_sub(columns), y, columns, 1), Some(command));
             end = end.saturating_sub(columns + HINT_GAP.len() as u16);
         }
     }

@@ -4,9 +4,9 @@
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AlgorithmCommand {
     /// Open the pane at a line that a bug can change.
-    NextChangeable,
+    NextLineWithBug,
     /// Open or fold the handler with this index.
-    Toggle(usize),
+    ToggleFold { handler: usize },
     /// Show or hide the lines that this cluster does not usually run.
-    Extensions,
+    ToggleExtensions,
 }

@@ -4,7 +4,7 @@
 //! bugs that the user can inject would alter it. A [`LineId`] is the index of a handler with the index of a line in it.
 
 use super::command::AlgorithmCommand;
-use super::{AlgorithmPane, Listing};
+use super::{AlgorithmPane, CodeListing};
 use crate::explain::pseudocode::LineId;
 use crate::model::{Event, InjectedBug};
 use crate::tui::lab::panes::request::PaneRequest;
@@ -16,15 +16,15 @@ use std::cmp::Reverse;
 impl AlgorithmPane {
     pub fn perform(&mut self, command: AlgorithmCommand, run: &LabRun, panes: &Panes) -> Vec<PaneRequest> {
         match command {
-            AlgorithmCommand::NextChangeable => return self.select_next_changeable(run, panes),
-            AlgorithmCommand::Toggle(handler) => {
-                let is_open = self.listing(run).is_open(handler);
+            AlgorithmCommand::NextLineWithBug => return self.select_next_changeable(run, panes),
+            AlgorithmCommand::ToggleFold { handler } => {
+                let is_open = self.listing(run).is_unfolded(handler);
                 self.toggled.insert(handler, !is_open);
                 self.selected = Some(CodeRow::Handler(handler));
             }
-            AlgorithmCommand::Extensions => {
+            AlgorithmCommand::ToggleExtensions => {
                 self.shows_all = !self.shows_all;
-                self.selected = Some(CodeRow::Extensions);
+                self.selected = Some(CodeRow::ExtensionsToggle);
             }
         }
         Vec::new()
@@ -41,8 +41,8 @@ impl AlgorithmPane {
     /// Opens the pane at a line that can be changed. If one is selected there already, continues to the next.
     fn select_next_changeable(&mut self, run: &LabRun, panes: &Panes) -> Vec<PaneRequest> {
         let listing = self.listing(run);
-        let lines = listing.changeable_lines();
-        let is_open = panes.side() == Some(Pane::Algorithm);
+        let lines = listing.lines_with_injectable_bugs();
+        let is_open = panes.side_pane() == Some(Pane::Algorithm);
         let selected = if is_open { self.selected } else { None };
 
         let next = match selected {
@@ -50,7 +50,7 @@ impl AlgorithmPane {
             Some(CodeRow::Handler(selected)) => {
                 lines.iter().copied().find(|(handler, _)| *handler >= selected)
             }
-            Some(CodeRow::Extensions) => None,
+            Some(CodeRow::ExtensionsToggle) => None,
             None => most_interesting_line(&listing, &lines),
         };
 
@@ -90,10 +90,10 @@ impl AlgorithmPane {
     /// The line that shows a bug: the selected one if the bug changes it, or else the first that this cluster usually
     /// runs, or else the first of all.
     fn line_of(&self, bug: &InjectedBug, run: &LabRun) -> Option<LineId> {
-        let lines = self.listing(run).code.lines().filter(|(_, line)| line.change(bug.name).is_some());
+        let lines = self.listing(run).code.lines().filter(|(_, line)| line.change_by_bug(bug.name).is_some());
         let (best, _) = lines.min_by_key(|(id, line)| {
             let is_selected = self.selected == Some(CodeRow::Line(*id));
-            let is_usual = line.is_usual(run.facts().profile, &run.facts().config);
+            let is_usual = line.applies_to_config(run.facts().profile, &run.facts().config);
             (Reverse(is_selected), Reverse(is_usual))
         })?;
         Some(best)
@@ -102,16 +102,16 @@ impl AlgorithmPane {
 
 /// The line that the pane opens at: one with an injected bug, or else the one that most bugs can change. The handler of
 /// the explained step is preferred, and then any handler of an event.
-fn most_interesting_line(listing: &Listing<'_>, lines: &[LineId]) -> Option<LineId> {
-    if let Some(&id) = lines.iter().find(|id| listing.injected(**id).next().is_some()) {
+fn most_interesting_line(listing: &CodeListing<'_>, lines: &[LineId]) -> Option<LineId> {
+    if let Some(&id) = lines.iter().find(|id| listing.injected_bugs_of(**id).next().is_some()) {
         return Some(id);
     }
 
     // Among equals, the first line wins.
     lines.iter().copied().min_by_key(|&id| {
         let (handler, _) = id;
-        let is_active = listing.trace.handler == Some(handler);
-        let handles_event = !listing.code.handlers[handler].on.is_empty();
-        Reverse((is_active, handles_event, listing.line(id).changes.len()))
+        let is_active = listing.trace.handler_index == Some(handler);
+        let handles_event = !listing.code.handlers[handler].events.is_empty();
+        Reverse((is_active, handles_event, listing.line(id).bug_changes.len()))
     })
 }

@@ -15,16 +15,18 @@
 //! A *handler* is the code for one kind of event, and can be folded. An [`Entry`] is one line of it as text, and its
 //! *aside* is the remark at its right: a citation, what the line did, or the name of a bug.
 
-use super::{AlgorithmPane, Listing};
-use crate::tui::lab::panes::drawing::{PaneContext, record_click, record_pane, with_keys};
+use super::{AlgorithmPane, CodeListing};
+use crate::tui::lab::panes::drawing::{
+    PaneContext, register_click, register_scrollable_pane, spans_with_styled_keys,
+};
 use crate::tui::lab::panes::verdicts::{self, VerdictsPane};
 use crate::tui::lab::panes::{CodeRow, Pane, Target};
 use crate::tui::theme::Theme;
-use crate::tui::widgets::frame::{SIDES, title_row};
+use crate::tui::widgets::frame::{SIDE_MARGINS, title_row};
 use crate::tui::widgets::paint::{Painter, TextRows, below};
 use crate::util::text::join;
 use crate::util::text_layout::{cut, width, wrap};
-use entries::{Diff, Effect, Entry};
+use entries::{Diff, Entry, RowActivity};
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
@@ -57,7 +59,7 @@ pub fn draw(
     let title_room = usize::from(title_row(area, painter.buffer.area).width).saturating_sub(width(&step) + 1);
     let title = cut(&theme.spell_arrows(&entries::title(&listing, cx)), title_room, theme.glyphs.more);
 
-    let inner = painter.titled(area, &title);
+    let inner = painter.accented_pane(area, &title);
     let columns = usize::from(inner.width);
     let height = usize::from(inner.height);
     painter.put(area, (inner.right().saturating_sub(width(&step) as u16), area.y), &step, theme.accent);
@@ -67,7 +69,7 @@ pub fn draw(
     painter.lines(below(inner, room as u16), &bottom);
 
     let max_scroll = draw_code(painter, Rect { height: room as u16, ..inner }, &listing, cx);
-    record_pane(painter, area, Pane::Algorithm, max_scroll);
+    register_scrollable_pane(painter, area, Pane::Algorithm, max_scroll);
 }
 
 /// Draws only the pseudocode, for a screen that has room for it while the keys act on the cluster.
@@ -75,17 +77,17 @@ pub fn draw_unfocused(painter: &mut Painter<'_>, area: Rect, pane: &AlgorithmPan
     let listing = pane.listing(cx.run);
     let step = entries::step_label(&listing, cx);
     let inner = painter.pane(area, &cx.theme.spell_arrows(&entries::title(&listing, cx)), step.as_slice());
-    draw_code(painter, inner.inner(SIDES), &listing, cx);
+    draw_code(painter, inner.inner(SIDE_MARGINS), &listing, cx);
 }
 
 /// Draws the lines around the selection. Returns how many others there are.
-fn draw_code(painter: &mut Painter<'_>, area: Rect, listing: &Listing<'_>, cx: PaneContext<'_>) -> usize {
+fn draw_code(painter: &mut Painter<'_>, area: Rect, listing: &CodeListing<'_>, cx: PaneContext<'_>) -> usize {
     let room = usize::from(area.height);
     let rows = code_lines(listing, cx, area.width.into());
     let first = first_visible(&rows, listing, room);
     for ((row, line), at) in rows.iter().skip(first).zip(area.rows()) {
         painter.lines(at, [line]);
-        record_click(painter, at, Pane::Algorithm, Some(Target::Code(*row)));
+        register_click(painter, at, Pane::Algorithm, Some(Target::CodeRow(*row)));
     }
 
     painter.scroll_marks(area, first > 0, first + room < rows.len());
@@ -94,7 +96,7 @@ fn draw_code(painter: &mut Painter<'_>, area: Rect, listing: &Listing<'_>, cx: P
 
 /// The lines below the pseudocode in a pane of this height: the verdicts, the legend if there is room, and the keys.
 fn bottom_lines(
-    listing: &Listing<'_>,
+    listing: &CodeListing<'_>,
     verdicts: &VerdictsPane,
     cx: PaneContext<'_>,
     columns: usize,
@@ -130,7 +132,7 @@ pub fn screen_reader_lines(
 }
 
 /// The title with the explained step at its right, as one line of text.
-fn title_line(listing: &Listing<'_>, cx: PaneContext<'_>, columns: usize) -> Line<'static> {
+fn title_line(listing: &CodeListing<'_>, cx: PaneContext<'_>, columns: usize) -> Line<'static> {
     let step = entries::step_label(listing, cx).unwrap_or_default();
     let room = columns.saturating_sub(width(&step) + EDGE);
     let title = cut(
@@ -143,15 +145,15 @@ fn title_line(listing: &Listing<'_>, cx: PaneContext<'_>, columns: usize) -> Lin
 }
 
 /// The first row to show. The selection is visible, and with it as much as fits of its handler, or of the explained step.
-fn first_visible(rows: &[(CodeRow, Line<'_>)], listing: &Listing<'_>, room: usize) -> usize {
+fn first_visible(rows: &[(CodeRow, Line<'_>)], listing: &CodeListing<'_>, room: usize) -> usize {
     let trace = &listing.trace;
     let selected = listing.selected();
     let selected_handler = selected.and_then(CodeRow::handler);
-    let follows_step = trace.handler.is_some_and(|index| selected == Some(CodeRow::Handler(index)));
+    let follows_step = trace.handler_index.is_some_and(|index| selected == Some(CodeRow::Handler(index)));
 
     let needed = range_of(rows, |row| Some(row) == selected);
     let wanted = range_of(rows, |row| {
-        let has_run = row.handler().is_some_and(|index| trace.includes(index));
+        let has_run = row.handler().is_some_and(|index| trace.ran_handler(index));
         row.handler() == selected_handler || (follows_step && has_run)
     });
 
@@ -168,7 +170,11 @@ fn range_of(rows: &[(CodeRow, Line<'_>)], matches: impl Fn(CodeRow) -> bool) -> 
 }
 
 /// The pseudocode, wrapped. Each line comes with the row that a click on it selects.
-fn code_lines(listing: &Listing<'_>, cx: PaneContext<'_>, columns: usize) -> Vec<(CodeRow, Line<'static>)> {
+fn code_lines(
+    listing: &CodeListing<'_>,
+    cx: PaneContext<'_>,
+    columns: usize,
+) -> Vec<(CodeRow, Line<'static>)> {
     let selected = if cx.panes.focus() == Pane::Algorithm { listing.selected() } else { None };
     let mut lines = Vec::new();
     for row in listing.rows() {
@@ -199,13 +205,13 @@ impl EntryLook {
     }
 
     /// The look of an entry that is not selected.
-    fn of(entry: &Entry, row: CodeRow, listing: &Listing<'_>, theme: Theme) -> EntryLook {
-        let is_active_handler = matches!(row, CodeRow::Handler(index) if listing.trace.includes(index));
-        let has_run = entry.effect == Effect::Ran;
+    fn of(entry: &Entry, row: CodeRow, listing: &CodeListing<'_>, theme: Theme) -> EntryLook {
+        let is_active_handler = matches!(row, CodeRow::Handler(index) if listing.trace.ran_handler(index));
+        let has_run = entry.activity == RowActivity::Ran;
 
-        let text = if entry.effect == Effect::BugActed {
+        let text = if entry.activity == RowActivity::BugActed {
             theme.bad
-        } else if entry.diff == Diff::Removed || row == CodeRow::Extensions {
+        } else if entry.diff == Diff::Removed || row == CodeRow::ExtensionsToggle {
             theme.dim
         } else if entry.diff == Diff::Added {
             theme.bad
@@ -227,10 +233,10 @@ fn wrapped(entry: &Entry, look: EntryLook, theme: Theme, columns: usize) -> Vec<
     let room = columns.saturating_sub(inset + EDGE);
     let mut texts = wrap_indented(theme.spell_arrows(&entry.text).into_owned(), room);
 
-    let mut aside = theme.spell_arrows(&entry.aside).into_owned();
+    let mut aside = theme.spell_arrows(&entry.right_text).into_owned();
     let is_crowded =
         !aside.is_empty() && texts.last().is_some_and(|last| width(last) + ASIDE_GAP + width(&aside) > room);
-    if is_crowded && entry.depth == 0 {
+    if is_crowded && entry.indent_level == 0 {
         // The citation of a handler is not worth a row.
         aside.clear();
     } else if is_crowded {
@@ -246,7 +252,7 @@ fn wrapped(entry: &Entry, look: EntryLook, theme: Theme, columns: usize) -> Vec<
         let start = if is_first { prefix.clone() } else { " ".repeat(inset) };
         let aside = if is_last { aside.as_str() } else { "" };
         let gap = " ".repeat(room.saturating_sub(width(text) + width(aside)));
-        let edge = if is_first && entry.is_changeable { marks(theme).changeable } else { " " };
+        let edge = if is_first && entry.has_injectable_bug { marks(theme).changeable } else { " " };
         lines.push(Line::from(vec![
             Span::styled(start + text + &gap, look.text),
             Span::styled(aside.to_string(), look.aside),
@@ -270,16 +276,16 @@ fn wrap_indented(text: String, columns: usize) -> Vec<String> {
 
 /// What precedes the text of an entry: the mark of its effect, its sign in the diff, and its indentation.
 fn prefix(entry: &Entry, theme: Theme) -> String {
-    if entry.depth == 0 {
+    if entry.indent_level == 0 {
         return "  ".into();
     }
 
-    let effect = match entry.effect {
-        Effect::Idle => " ",
-        Effect::Ran => marks(theme).ran,
-        Effect::BugActed => marks(theme).bug_acted,
+    let effect = match entry.activity {
+        RowActivity::NotRun => " ",
+        RowActivity::Ran => marks(theme).ran,
+        RowActivity::BugActed => marks(theme).bug_acted,
     };
-    let indent = INDENT.repeat(usize::from(entry.depth - 1));
+    let indent = INDENT.repeat(usize::from(entry.indent_level - 1));
     match entry.diff {
         Diff::Same => format!("  {effect} {indent}"),
         Diff::Removed => format!("{effect} − {indent}"),
@@ -307,17 +313,17 @@ fn marks(theme: Theme) -> Marks {
 fn status_lines(verdicts: &VerdictsPane, cx: PaneContext<'_>, columns: usize) -> Vec<Line<'static>> {
     let mut rows = TextRows::new(columns);
     verdicts::view::add_rows(verdicts, cx, &mut rows);
-    for text in entries::caveats(cx) {
+    for text in entries::bug_caveats(cx) {
         rows.paragraph(&text, cx.theme.warn);
     }
     rows.into_lines()
 }
 
 /// The marks that the pane may show now, each with its meaning.
-fn legend_items(listing: &Listing<'_>, cx: PaneContext<'_>) -> Vec<String> {
+fn legend_items(listing: &CodeListing<'_>, cx: PaneContext<'_>) -> Vec<String> {
     let marks = marks(cx.theme);
     let mut items = vec![(marks.ran, "algorithm.legend-ran")];
-    if !listing.trace.bugs.is_empty() {
+    if !listing.trace.bugs_by_handler.is_empty() {
         items.push((marks.bug_acted, "algorithm.legend-acted"));
     }
     if cx.run.facts().profile.bugs().next().is_some() {
@@ -326,24 +332,24 @@ fn legend_items(listing: &Listing<'_>, cx: PaneContext<'_>) -> Vec<String> {
     items.iter().map(|(mark, key)| format!("{mark} {}", cx.catalog.get(key))).collect()
 }
 
-fn legend(listing: &Listing<'_>, cx: PaneContext<'_>, columns: usize) -> Line<'static> {
+fn legend(listing: &CodeListing<'_>, cx: PaneContext<'_>, columns: usize) -> Line<'static> {
     Line::styled(join_fitting(legend_items(listing, cx), columns), cx.theme.dim)
 }
 
 /// The keys of the pane, the most important first.
-fn key_line(listing: &Listing<'_>, cx: PaneContext<'_>, columns: usize) -> Line<'static> {
+fn key_line(listing: &CodeListing<'_>, cx: PaneContext<'_>, columns: usize) -> Line<'static> {
     let mut keys = Vec::new();
-    if let Ok((label, _)) = listing.selected_action() {
+    if let Ok((label, _)) = listing.selected_enter_action() {
         keys.push(("enter", label));
     }
     keys.push(("↑↓", "algorithm.select"));
-    if cx.run.has_bugs() {
+    if cx.run.has_injectable_bugs() {
         keys.extend([("/", "keys.find-bug"), ("b", "algorithm.next-changeable")]);
     }
 
     let items = keys.iter().map(|(key, label)| format!("`{key}` {}", cx.catalog.get(label)));
     let text = join_fitting(items.map(|item| cx.theme.spell_arrows(&item).into_owned()), columns);
-    with_keys(&text, cx.theme.dim, cx.theme)
+    spans_with_styled_keys(&text, cx.theme.dim, cx.theme)
         .into_iter()
         .map(|(text, style)| Span::styled(text, style))
         .collect()

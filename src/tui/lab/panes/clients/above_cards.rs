@@ -1,10 +1,10 @@
 //! Chooses the request that stands [above each card](crate::tui::widgets::clients).
 
-use super::knowledge;
+use super::client_status_text;
 use crate::model::{Activity, NodeId, Request, RequestStatus, UiText};
 use crate::session::clients::attempts::AttemptRow;
 use crate::tui::lab::panes::drawing::PaneContext;
-use crate::tui::lab::picture::tracker::Tracker;
+use crate::tui::lab::picture::tracker::RoundTracker;
 use crate::tui::lab::run::LabRun;
 use crate::tui::widgets::clients::{self, ShownClient};
 use crate::tui::widgets::paint::{Painter, Wording};
@@ -17,9 +17,9 @@ pub(in crate::tui::lab) fn draw(
     cx: PaneContext<'_>,
 ) {
     let mut shown = Vec::new();
-    for &(node, card) in cards {
-        let Some(request) = request_at(node, Tracker::of(cx)) else { continue };
-        let (outcome, outcome_style) = knowledge(request, cx);
+    for &(node, node_card_area) in cards {
+        let Some(request) = request_at(node, RoundTracker::of(cx)) else { continue };
+        let (outcome, outcome_style) = client_status_text(request, cx);
         let short_outcome = Wording::Short.format(&request.client_knowledge_text(cx.catalog), cx.catalog);
 
         let others = others_in_queue(request, cx.run);
@@ -29,8 +29,8 @@ pub(in crate::tui::lab) fn draw(
                 .format(&UiText::plain("clients.more").with("text", text).with("count", others), cx.catalog),
         };
         shown.push(ShownClient {
-            card,
-            subject: request.request_label(cx.catalog),
+            node_card_area,
+            command: request.request_label(cx.catalog),
             outcome: with_count(outcome, Wording::Full),
             short_outcome: with_count(short_outcome, Wording::Short),
             outcome_style,
@@ -41,7 +41,7 @@ pub(in crate::tui::lab) fn draw(
 
 /// The request to show above a node. If the latest one is a write without news, it gives way to that of the tracker. Of
 /// several writes without an answer, the oldest stays in view.
-pub(crate) fn request_at(node: NodeId, tracker: Tracker<'_>) -> Option<&AttemptRow> {
+pub(crate) fn request_at(node: NodeId, tracker: RoundTracker<'_>) -> Option<&AttemptRow> {
     let run = tracker.run;
     let latest = latest_request(node, run)?;
     if latest.is_read() {
@@ -53,7 +53,10 @@ pub(crate) fn request_at(node: NodeId, tracker: Tracker<'_>) -> Option<&AttemptR
     if !queue.contains(&shown.number) {
         return Some(shown);
     }
-    run.cache().requests.iter().find(|row| !row.is_retried && !row.is_read() && queue.contains(&row.number))
+    run.cache()
+        .client_requests
+        .iter()
+        .find(|row| !row.is_retried && !row.is_read() && queue.contains(&row.number))
 }
 
 /// The numbers of the last requests to a node that wait together, or that have been left without a reply in one term.
@@ -82,16 +85,18 @@ fn others_in_queue(shown: &AttemptRow, run: &LabRun) -> usize {
 
 /// Whether a request has just been sent, or the last key has ended its wait.
 fn has_news(row: &AttemptRow, run: &LabRun) -> bool {
-    let earlier = run.cache().facts_before.as_ref().and_then(|facts| facts.clients.get(row.number - 1));
+    let earlier = run.cache().facts_before_key.as_ref().and_then(|facts| facts.clients.get(row.number - 1));
     let has_ended = !row.request.is_pending() && earlier.is_none_or(Request::is_pending);
     row.attempt.sent_at.step == run.facts().step || has_ended
 }
 
 /// The request that a node's round in the tracker serves.
-fn tracked_request(node: NodeId, tracker: Tracker<'_>) -> Option<&AttemptRow> {
-    let round = tracker.round().filter(|round| round.is_open() || round.has_just_passed_phase())?;
+fn tracked_request(node: NodeId, tracker: RoundTracker<'_>) -> Option<&AttemptRow> {
+    let round =
+        tracker.most_relevant_round().filter(|round| round.is_open() || round.has_just_passed_phase())?;
     let ticket = round.ticket.filter(|_| round.owner == Some(node))?;
-    let mut taken = tracker.run.cache().requests.iter().filter(|row| !row.is_retried && !is_rejected(row));
+    let mut taken =
+        tracker.run.cache().client_requests.iter().filter(|row| !row.is_retried && !is_rejected(row));
     taken.rfind(|row| row.node() == node && row.request.ticket == ticket)
 }
 
@@ -103,7 +108,7 @@ fn is_rejected(row: &AttemptRow) -> bool {
 /// with an answer does not come back after that, and leaves a former leader when another node takes a request.
 fn latest_request(node: NodeId, run: &LabRun) -> Option<&AttemptRow> {
     let facts = run.facts();
-    let newest_first = || run.cache().requests.iter().rev();
+    let newest_first = || run.cache().client_requests.iter().rev();
     let is_current =
         |request: &AttemptRow| !is_rejected(request) || request.attempt.sent_at.step == facts.step;
     let request = newest_first().find(|request| request.node() == node && is_current(request))?;

@@ -5,13 +5,13 @@ use crate::model::{AnyInFlight, Blockage, Datum, Event, MessageId, UiText, label
 use crate::session::describe;
 use crate::tui::lab::panes::Target;
 use crate::tui::lab::panes::drawing::PaneContext;
-use crate::tui::lab::panes::explanation::view::result;
+use crate::tui::lab::panes::explanation::view::predicted_outcome;
 use crate::tui::lab::run::LabRun;
 use crate::tui::lab::selection::Selection;
 
 /// The messages by row, and otherwise by due time. A timer is listed only while it is next or selected.
 pub fn listed_events(run: &LabRun, selection: &Selection) -> Vec<Target> {
-    let current = selection.current_event(run);
+    let current = selection.selected_or_next_event(run);
     let mut targets = run.events_by_row();
     targets.retain(|target| matches!(target, Target::Message(_)) || Some(*target) == current);
     targets
@@ -62,7 +62,7 @@ fn message_label(cx: PaneContext<'_>, flight: &AnyInFlight) -> String {
 }
 
 /// Why a message cannot arrive.
-pub fn problem(cx: PaneContext<'_>, flight: &AnyInFlight) -> Option<UiText> {
+pub fn why_undeliverable(cx: PaneContext<'_>, flight: &AnyInFlight) -> Option<UiText> {
     let from = flight.message.from();
     let to = flight.message.to();
     let key = match cx.run.facts().blockage(from, to) {
@@ -81,7 +81,7 @@ pub(crate) fn timer_text(cx: PaneContext<'_>, target: Target) -> String {
 }
 
 pub(crate) fn describe_timer(run: &LabRun, target: Target) -> Option<UiText> {
-    let Target::Timer(node, index) = target else { return None };
+    let Target::Timer { node, index } = target else { return None };
     let (timer, due) = run.facts().node(node)?.timers.get(index)?;
     let time = due.saturating_sub(run.facts().time);
     let key = match timer.is_heartbeat {
@@ -94,14 +94,14 @@ pub(crate) fn describe_timer(run: &LabRun, target: Target) -> Option<UiText> {
 }
 
 /// What `space` does in an idle cluster. The text names the key unless `→` does the same.
-pub(crate) fn ready_text(cx: PaneContext<'_>, event: &Event) -> String {
-    cx.catalog.format(&describe_ready(cx.run, cx.selection, event))
+pub(crate) fn idle_action_text(cx: PaneContext<'_>, event: &Event) -> String {
+    cx.catalog.format(&describe_idle_action(cx.run, cx.selection, event))
 }
 
-pub(crate) fn describe_ready(run: &LabRun, selection: &Selection, event: &Event) -> UiText {
+pub(crate) fn describe_idle_action(run: &LabRun, selection: &Selection, event: &Event) -> UiText {
     let text = match event {
         Event::Request(_, command) => {
-            let key = if run.opening_request(selection.node).is_some() {
+            let key = if run.automatic_first_request(selection.node).is_some() {
                 "lab.next-request"
             } else {
                 "lab.idle-request"
@@ -115,19 +115,19 @@ pub(crate) fn describe_ready(run: &LabRun, selection: &Selection, event: &Event)
 }
 
 /// The effect of the event that the user has selected, or of crashing the node just selected.
-pub fn preview(cx: PaneContext<'_>) -> Option<String> {
+pub fn selected_event_preview(cx: PaneContext<'_>) -> Option<String> {
     let PaneContext { run, selection, panes, .. } = cx;
-    if selection.previews_node && run.facts().node(selection.node)?.up {
+    if selection.previews_node_crash && run.facts().node(selection.node)?.up {
         return crash_preview(cx);
     }
 
-    let event = run.event(selection.event?)?;
+    let event = run.event_for(selection.event?)?;
     if panes.is_inspecting() && event.message().is_some() {
         // The inspector says the same.
         return None;
     }
     let (step, after) = run.preview(&event)?;
-    Some(cx.catalog.fill("lab.preview", &[("effect", result(&step, &*after, cx).into())]))
+    Some(cx.catalog.fill("lab.preview", &[("effect", predicted_outcome(&step, &*after, cx).into())]))
 }
 
 /// Whether a majority would remain after a crash of the selected node, if the protocol needs one.

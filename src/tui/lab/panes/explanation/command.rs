@@ -10,5 +10,5 @@ pub enum ExplanationCommand {
     ExplainStep(MomentId),
     Ask(Question),
     /// Explain the event at the end of the selected link.
-    FollowLink,
+    ExplainRelatedEvent,
 }

@@ -10,9 +10,13 @@ use crate::tui::lab::panes::{Pane, Panes};
 use crate::tui::lab::run::LabRun;
 
 /// Follows the selected link of an explanation.
-pub fn follow_link(pane: &ExplanationPane, panes: &Panes) -> ActionResult {
+pub fn explain_related_event(pane: &ExplanationPane, panes: &Panes) -> ActionResult {
     require_focus(panes, Pane::Explanation)?;
-    allow_if(pane.selected.is_some(), LabCommand::Explanation(ExplanationCommand::FollowLink), "notice.here")
+    allow_if(
+        pane.selected.is_some(),
+        LabCommand::Explanation(ExplanationCommand::ExplainRelatedEvent),
+        "notice.here",
+    )
 }
 
 /// Explains the selected step, or else offers questions about the run.

@@ -4,7 +4,7 @@
 //! onto a stack, and `esc` returns to that one.
 
 use super::command::ExplanationCommand;
-use super::{Explained, ExplanationPane};
+use super::{ExplainedEvent, ExplanationPane};
 use crate::explain::why::question::Question;
 use crate::explain::why::{CausalHistory, StateLocation, Subject, WhyAnswer};
 use crate::model::{NodeId, UiText};
@@ -16,14 +16,14 @@ use crate::tui::lab::run::LabRun;
 use crate::tui::widgets::hit_map::HitMap;
 
 const FOCUS: PaneRequest = PaneRequest::Focus(Pane::Explanation);
-const SCROLL_TO_TOP: PaneRequest = PaneRequest::ScrollTo(Pane::Explanation, 0);
+const SCROLL_TO_TOP: PaneRequest = PaneRequest::ScrollTo { pane: Pane::Explanation, offset: 0 };
 
 impl ExplanationPane {
     pub(crate) fn perform(&mut self, command: ExplanationCommand, run: &LabRun) -> Vec<PaneRequest> {
         match command {
             ExplanationCommand::ExplainStep(step) => self.explain_step(step, run),
             ExplanationCommand::Ask(question) => self.ask(question, run),
-            ExplanationCommand::FollowLink => self.follow_link(run),
+            ExplanationCommand::ExplainRelatedEvent => self.follow_link(run),
         }
     }
 
@@ -35,7 +35,7 @@ impl ExplanationPane {
             return vec![FOCUS];
         };
 
-        self.push(Explained::of(number, &mut past), run);
+        self.push(ExplainedEvent::of(number, &mut past), run);
         vec![SCROLL_TO_TOP, FOCUS]
     }
 
@@ -49,7 +49,7 @@ impl ExplanationPane {
     pub(crate) fn explain_entry(&mut self, node: NodeId, index: u64, run: &LabRun) -> Vec<PaneRequest> {
         let Some(log) = run.facts().profile.log_field else { return Vec::new() };
         let question = StateLocation::Field(node, log.index(index)).text(run.facts().node(node));
-        let subject = Subject::Part(node, log.index(index));
+        let subject = Subject::Field(node, log.index(index));
 
         match subject.answer(&mut CausalHistory::new(run.session().history()), run.facts()) {
             Ok(answer) => self.show_answer(question, answer, run),
@@ -60,14 +60,19 @@ impl ExplanationPane {
     /// Shows an answer. It starts a new stack, with only the current step below it.
     fn show_answer(&mut self, question: UiText, answer: WhyAnswer, run: &LabRun) -> Vec<PaneRequest> {
         let explained =
-            Explained::answered(question, answer, &mut CausalHistory::new(run.session().history()));
+            ExplainedEvent::of_answer(question, answer, &mut CausalHistory::new(run.session().history()));
         self.reset(run);
         self.push(explained, run);
         vec![SCROLL_TO_TOP, FOCUS]
     }
 
     /// Selects the next or previous link if it is visible, and otherwise scrolls.
-    pub fn select_link(&mut self, by: isize, panes: &Panes, hit_map: &HitMap) -> Option<PaneRequest> {
+    pub fn select_related_event(
+        &mut self,
+        by: isize,
+        panes: &Panes,
+        hit_map: &HitMap,
+    ) -> Option<PaneRequest> {
         // Above the first link, nothing is selected.
         let next = match self.selected {
             None if by > 0 => Some(0),
@@ -87,16 +92,19 @@ impl ExplanationPane {
     }
 
     fn follow_link(&mut self, run: &LabRun) -> Vec<PaneRequest> {
-        let Some(link) = self.selected.and_then(|index| self.explained.links.get(index)) else {
+        let Some(link) = self.selected.and_then(|index| self.explained.related_events.get(index)) else {
             return Vec::new();
         };
-        self.push(Explained::of(link.number, &mut CausalHistory::new(run.session().history())), run);
+        self.push(
+            ExplainedEvent::of(link.step_number, &mut CausalHistory::new(run.session().history())),
+            run,
+        );
         vec![SCROLL_TO_TOP]
     }
 
     /// Shows another explanation; `esc` returns to the current one.
-    fn push(&mut self, explained: Explained, run: &LabRun) {
-        self.add_links(run.session().history());
+    fn push(&mut self, explained: ExplainedEvent, run: &LabRun) {
+        self.add_related_events(run.session().history());
         let earlier = self.replace(explained);
         self.back_stack.push(earlier);
     }
@@ -105,7 +113,7 @@ impl ExplanationPane {
     /// diagram, the focus goes back to where the question came from.
     pub(crate) fn return_to(
         &mut self,
-        earlier: Explained,
+        earlier: ExplainedEvent,
         selected_step: Option<MomentId>,
     ) -> Vec<PaneRequest> {
         let closed = self.replace(earlier);
@@ -118,7 +126,7 @@ impl ExplanationPane {
     }
 
     /// Shows an explanation, and returns the one that was shown until now.
-    pub(crate) fn replace(&mut self, explained: Explained) -> Explained {
+    pub(crate) fn replace(&mut self, explained: ExplainedEvent) -> ExplainedEvent {
         self.selected = None;
         std::mem::replace(&mut self.explained, explained)
     }
@@ -126,6 +134,8 @@ impl ExplanationPane {
 
 /// A link is visible if the last frame has made it clickable.
 fn is_link_visible(index: usize, hit_map: &HitMap) -> bool {
-    hit_map
-        .offers(&UiCommand::LabCommand(LabCommand::Select(Pane::Explanation, Some(Target::Related(index)))))
+    hit_map.has_click_for(&UiCommand::LabCommand(LabCommand::Select(
+        Pane::Explanation,
+        Some(Target::RelatedEvent { index }),
+    )))
 }

@@ -5,13 +5,13 @@
 //! followed. The *explanation* is a few sentences chosen from it. The pane can also show the answer to a question that
 //! the user has asked, with *links* to the steps that are its evidence, causes or effects.
 
-use super::{ExplanationPane, Related, Relation};
+use super::{ExplanationPane, RelatedEvent, Relation};
 use crate::explain::step::{Explanation, Statement, StepDescription, Weight};
 use crate::i18n::MessageCatalog;
 use crate::protocol::classify::{can_campaign, elects_by_ballot};
 use crate::session::describe;
 use crate::sim::{Simulation, Step};
-use crate::tui::lab::panes::drawing::{PaneContext, record_click, with_keys};
+use crate::tui::lab::panes::drawing::{PaneContext, register_click, spans_with_styled_keys};
 use crate::tui::lab::panes::{Pane, Target};
 use crate::tui::widgets::paint::{Painter, TextRow, TextRows};
 use crate::util::text_layout::wrap_styled;
@@ -46,12 +46,12 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, omits_violation: bool, cx: Pa
             painter.put(row, (x, row.y), cx.theme.glyphs.more, cx.theme.dim);
         }
     }
-    record_click(painter, area, Pane::Explanation, None);
+    register_click(painter, area, Pane::Explanation, None);
 }
 
 /// The rows that the whole explanation takes, even while it waits for its messages.
 pub(crate) fn height(cx: PaneContext<'_>, columns: usize) -> usize {
-    let spans = match cx.run.shown_explanation().filter(|_| cx.run.introduction().is_none()) {
+    let spans = match cx.run.shown_explanation().filter(|_| cx.run.situation_introduction().is_none()) {
         Some(explanation) => [styled(explanation, None, cx), undrawn_messages(cx)].concat(),
         None => sentences(cx),
     };
@@ -59,8 +59,8 @@ pub(crate) fn height(cx: PaneContext<'_>, columns: usize) -> usize {
 }
 
 /// Whether the explanation has to name messages that the trail lacks, and these rows are too few for that.
-pub(crate) fn is_crowded(columns: usize, rows: u16, cx: PaneContext<'_>) -> bool {
-    !cx.run.cache().trail.undrawn.is_empty() && height(cx, columns) > usize::from(rows)
+pub(crate) fn lacks_room(columns: usize, rows: u16, cx: PaneContext<'_>) -> bool {
+    !cx.run.cache().trail.undrawn_message_sentences.is_empty() && height(cx, columns) > usize::from(rows)
 }
 
 /// The caption that a script gives the step. It gets its rows before the explanation does.
@@ -74,7 +74,8 @@ fn caption_lines(cx: PaneContext<'_>, columns: usize) -> Vec<Spans> {
 fn fitting_lines(cx: PaneContext<'_>, area: Rect, omits_violation: bool) -> Vec<Spans> {
     let columns = usize::from(area.width);
     let mut lines = wrap_styled(&sentences(cx).concat(), columns);
-    let Some(explanation) = cx.run.shown_explanation().filter(|_| cx.run.introduction().is_none()) else {
+    let Some(explanation) = cx.run.shown_explanation().filter(|_| cx.run.situation_introduction().is_none())
+    else {
         return lines;
     };
 
@@ -86,7 +87,7 @@ fn fitting_lines(cx: PaneContext<'_>, area: Rect, omits_violation: bool) -> Vec<
     let mut explanation = Cow::Borrowed(explanation);
     if omits_violation
         && explanation.ends_with_violation
-        && explanation.outcome + 1 < explanation.sentences.len()
+        && explanation.main_sentence_index + 1 < explanation.sentences.len()
     {
         explanation.to_mut().sentences.pop();
         explanation.to_mut().ends_with_violation = false;
@@ -94,7 +95,7 @@ fn fitting_lines(cx: PaneContext<'_>, area: Rect, omits_violation: bool) -> Vec<
     }
 
     for ending in [&undrawn[..], &[]] {
-        for omitted in [None, explanation.dispensable] {
+        for omitted in [None, explanation.droppable_sentence_index] {
             if lines.len() > usize::from(area.height) {
                 lines = wrapped(&explanation, omitted, ending);
             }
@@ -102,7 +103,7 @@ fn fitting_lines(cx: PaneContext<'_>, area: Rect, omits_violation: bool) -> Vec<
     }
 
     if lines.len() > usize::from(area.height)
-        && let Some(gist) = &explanation.gist
+        && let Some(gist) = &explanation.short_main_sentence
         && is_outcome_cut_off(&explanation, area, cx.catalog)
     {
         return wrap_styled(&[(gist.render(cx.catalog), outcome_style(gist.weight, cx))], columns);
@@ -111,7 +112,7 @@ fn fitting_lines(cx: PaneContext<'_>, area: Rect, omits_violation: bool) -> Vec<
     // In a single row, the start of another sentence would say nothing.
     if area.height == 1
         && lines.len() > 1
-        && let Some(outcome) = explanation.sentences.get(explanation.outcome)
+        && let Some(outcome) = explanation.sentences.get(explanation.main_sentence_index)
     {
         return wrap_styled(&[(outcome.render(cx.catalog), outcome_style(outcome.weight, cx))], columns);
     }
@@ -120,7 +121,8 @@ fn fitting_lines(cx: PaneContext<'_>, area: Rect, omits_violation: bool) -> Vec<
 
 /// Whether an area ends before the outcome does, even without the least important sentence.
 fn is_outcome_cut_off(explanation: &Explanation, area: Rect, catalog: &MessageCatalog) -> bool {
-    let kept = (0..=explanation.outcome).filter(|index| Some(*index) != explanation.dispensable);
+    let kept = (0..=explanation.main_sentence_index)
+        .filter(|index| Some(*index) != explanation.droppable_sentence_index);
     let text = catalog.join_sentences(kept.map(|index| explanation.sentences[index].render(catalog)));
     wrap_styled(&[(text, Style::default())], area.width.into()).len() > usize::from(area.height)
 }
@@ -129,14 +131,14 @@ fn is_outcome_cut_off(explanation: &Explanation, area: Rect, catalog: &MessageCa
 pub fn sentences(cx: PaneContext<'_>) -> Vec<Spans> {
     let PaneContext { theme, catalog, run, .. } = cx;
     // The words wait for the messages that they describe.
-    if run.cache().held_lanes.is_some() {
+    if run.cache().frozen_lane_rows.is_some() {
         return Vec::new();
     }
-    if let Some(text) = run.introduction() {
-        return vec![with_keys(&catalog.format(&text), theme.text, theme)];
+    if let Some(text) = run.situation_introduction() {
+        return vec![spans_with_styled_keys(&catalog.format(&text), theme.text, theme)];
     }
     let Some(explanation) = run.shown_explanation() else {
-        return vec![with_keys(&start_advice(cx), theme.text, theme)];
+        return vec![spans_with_styled_keys(&start_advice(cx), theme.text, theme)];
     };
 
     let mut sentences = styled(explanation, None, cx);
@@ -144,7 +146,11 @@ pub fn sentences(cx: PaneContext<'_>) -> Vec<Spans> {
 
     // The detailed level also says what the step sent.
     if catalog.language.is_detailed() && explanation.first_step == run.facts().step {
-        let sent = run.cache().narration.description().and_then(|description| description.sent(catalog));
+        let sent = run
+            .cache()
+            .narration
+            .description()
+            .and_then(|description| description.describe_sent_messages(catalog));
         sentences.extend(sent.map(|sent| vec![(sent, theme.dim)]));
     }
     sentences
@@ -152,7 +158,7 @@ pub fn sentences(cx: PaneContext<'_>) -> Vec<Spans> {
 
 /// The sentences about the messages that the last key has ended, and that the trail lacks.
 fn undrawn_messages(cx: PaneContext<'_>) -> Vec<Spans> {
-    let texts = cx.run.cache().trail.undrawn.iter().map(|text| cx.catalog.format(text));
+    let texts = cx.run.cache().trail.undrawn_message_sentences.iter().map(|text| cx.catalog.format(text));
     texts.map(|text| vec![(spaced(&text, cx.catalog), cx.theme.text)]).collect()
 }
 
@@ -160,7 +166,7 @@ fn undrawn_messages(cx: PaneContext<'_>) -> Vec<Spans> {
 fn styled(explanation: &Explanation, omitted: Option<usize>, cx: PaneContext<'_>) -> Vec<Spans> {
     let mut sentences = Vec::new();
     for (index, sentence) in explanation.sentences.iter().enumerate() {
-        let style = if index == explanation.outcome {
+        let style = if index == explanation.main_sentence_index {
             outcome_style(sentence.weight, cx)
         } else if explanation.ends_with_violation && index + 1 == explanation.sentences.len() {
             cx.theme.bad
@@ -188,7 +194,7 @@ fn spaced(text: &str, catalog: &MessageCatalog) -> String {
 
 /// What to press before the first step.
 fn start_advice(cx: PaneContext<'_>) -> String {
-    let next_node = cx.run.next_node(cx.selection.node);
+    let next_node = cx.run.node_of_next_step(cx.selection.node);
     // In a mission, no request is sent unasked.
     if cx.run.mode.mission().is_some() && next_node.is_none() {
         return cx.catalog.get("mission.start").into();
@@ -224,10 +230,10 @@ fn description_spans(description: &StepDescription, cx: PaneContext<'_>) -> Span
         spans.push((spaced(&describe::violation(violation, catalog), catalog), theme.bad));
     }
 
-    let chosen = description.chosen.iter().map(|chosen| &chosen.statement);
+    let chosen = description.newly_chosen.iter().map(|chosen| &chosen.statement);
     let statements: Vec<&Statement> = description.actions.iter().chain(chosen).collect();
     for (index, statement) in statements.iter().enumerate() {
-        let is_main = std::ptr::eq(*statement, description.main());
+        let is_main = std::ptr::eq(*statement, description.main_statement());
         for (position, text) in statement.sentences(catalog).iter().enumerate() {
             let style =
                 if is_main && position == 0 { outcome_style(statement.weight, cx) } else { theme.text };
@@ -243,7 +249,7 @@ fn description_spans(description: &StepDescription, cx: PaneContext<'_>) -> Span
     if statements.is_empty() {
         spans.push((spaced(&describe::event(&description.step, catalog), catalog), theme.strong));
     }
-    spans.extend(description.sent(catalog).map(|sent| (sent, theme.dim)));
+    spans.extend(description.describe_sent_messages(catalog).map(|sent| (sent, theme.dim)));
     spans
 }
 
@@ -260,9 +266,9 @@ fn source(statement: &Statement, next: Option<&Statement>, cx: PaneContext<'_>) 
 }
 
 /// What a step that has not happened yet would do, in one sentence.
-pub fn result(step: &Step, after: &dyn Simulation, cx: PaneContext<'_>) -> String {
+pub fn predicted_outcome(step: &Step, after: &dyn Simulation, cx: PaneContext<'_>) -> String {
     let mut summary = StepDescription::of_preview(cx.run.session().history(), step, after).summary_sentence();
-    cx.run.mode.put_in_known_terms(&mut summary.text);
+    cx.run.mode.reword_without_hidden_fields(&mut summary.text);
     summary.render(cx.catalog)
 }
 
@@ -285,7 +291,7 @@ pub fn title(pane: &ExplanationPane, cx: PaneContext<'_>) -> String {
 }
 
 /// The full explanation: the question and its answer, the event, and its causes and effects.
-pub fn full(pane: &ExplanationPane, cx: PaneContext<'_>, columns: usize) -> Vec<TextRow> {
+pub fn full_explanation(pane: &ExplanationPane, cx: PaneContext<'_>, columns: usize) -> Vec<TextRow> {
     let PaneContext { theme, catalog, .. } = cx;
     let shown = &pane.explained;
     let mut rows = TextRows::new(columns);
@@ -305,7 +311,7 @@ pub fn full(pane: &ExplanationPane, cx: PaneContext<'_>, columns: usize) -> Vec<
     }
 
     add_links(pane, cx, &mut rows);
-    rows.all
+    rows.rows
 }
 
 /// Adds the text for the start of the run. If the user is there, and has not just followed a link, it says what to press.
@@ -314,7 +320,7 @@ fn add_start(pane: &ExplanationPane, cx: PaneContext<'_>, rows: &mut TextRows) {
     if has_followed_link {
         rows.paragraph(cx.catalog.get("show.start"), cx.theme.text);
     } else {
-        rows.spans(&with_keys(&start_advice(cx), cx.theme.text, cx.theme));
+        rows.spans(&spans_with_styled_keys(&start_advice(cx), cx.theme.text, cx.theme));
     }
 }
 
@@ -346,7 +352,7 @@ fn add_heading(cx: PaneContext<'_>, heading: &str, rows: &mut TextRows) {
 
 /// Adds the links to related steps, with a heading for each kind of relation.
 fn add_links(pane: &ExplanationPane, cx: PaneContext<'_>, rows: &mut TextRows) {
-    let links = &pane.explained.links;
+    let links = &pane.explained.related_events;
     for (index, link) in links.iter().enumerate() {
         if index == 0 || links[index - 1].relation != link.relation {
             let heading = match link.relation {
@@ -354,18 +360,18 @@ fn add_links(pane: &ExplanationPane, cx: PaneContext<'_>, rows: &mut TextRows) {
                 Relation::Evidence => "pane.evidence",
                 Relation::Effect => "pane.effects",
             };
-            rows.target = None;
+            rows.click_target = None;
             add_heading(cx, cx.catalog.get(heading), rows);
         }
 
-        rows.target = Some(Target::Related(index));
+        rows.click_target = Some(Target::RelatedEvent { index });
         let style = if pane.selected == Some(index) { cx.theme.highlight } else { cx.theme.dim };
         add_link(cx, link, style, rows);
     }
 }
 
 /// A link to another event: `← 36 n5>n3 vote (m30)`.
-fn add_link(cx: PaneContext<'_>, link: &Related, style: Style, rows: &mut TextRows) {
+fn add_link(cx: PaneContext<'_>, link: &RelatedEvent, style: Style, rows: &mut TextRows) {
     let catalog = cx.catalog;
     let glyphs = cx.theme.glyphs;
     let left_arrow = cx.theme.arrow(-1.0, 0.0);
@@ -375,10 +381,13 @@ fn add_link(cx: PaneContext<'_>, link: &Related, style: Style, rows: &mut TextRo
         Relation::Effect => glyphs.arrow,
     };
     let description = match &link.step_description {
-        Some(account) => account.changes(catalog),
+        Some(account) => account.describe_changes(catalog),
         None => describe::join_with_and(link.description.iter().map(|text| catalog.format(text)), catalog),
     };
-    let moment =
-        if link.number == 0 { catalog.get("pane.timeline-start").into() } else { link.number.to_string() };
-    rows.hanging(&format!("{arrow} {moment} "), &description, style);
+    let moment = if link.step_number == 0 {
+        catalog.get("pane.timeline-start").into()
+    } else {
+        link.step_number.to_string()
+    };
+    rows.hanging_paragraph(&format!("{arrow} {moment} "), &description, style);
 }

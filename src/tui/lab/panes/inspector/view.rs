@@ -15,8 +15,8 @@ use crate::explain::inspect::{Inspection, ValueWriter};
 use crate::i18n::MessageCatalog;
 use crate::model::UiText;
 use crate::tui::lab::panes::Pane;
-use crate::tui::lab::panes::drawing::{PaneContext, draw_scrolled, record_pane};
-use crate::tui::widgets::frame::{SIDES, has_frames};
+use crate::tui::lab::panes::drawing::{PaneContext, draw_scrolled, register_scrollable_pane};
+use crate::tui::widgets::frame::{SIDE_MARGINS, has_frames};
 use crate::tui::widgets::paint::{Painter, TextRows};
 use crate::util::text_layout::width;
 use ratatui::layout::Rect;
@@ -40,7 +40,7 @@ struct Length {
 }
 
 impl Length {
-    const FULL: Length = Length { items: ValueWriter::AMPLE_ITEMS, details: usize::MAX };
+    const FULL: Length = Length { items: ValueWriter::DEFAULT_MAX_ITEMS, details: usize::MAX };
     const USUAL: Length = Length { items: 4, details: usize::MAX };
     const SHORTER: [Length; 5] = [
         Length::USUAL,
@@ -71,9 +71,9 @@ pub(crate) fn draw(painter: &mut Painter<'_>, area: Rect, inspector: &Inspector,
 
     // On a large screen, the pane is also there without having been opened.
     let inner = if panes.has_inspector() {
-        painter.titled(area, &title)
+        painter.accented_pane(area, &title)
     } else {
-        painter.pane(area, &title, &[]).inner(SIDES)
+        painter.pane(area, &title, &[]).inner(SIDE_MARGINS)
     };
 
     let mut shown = lines(&inspection, inner.width.into(), Length::FULL, cx);
@@ -94,14 +94,14 @@ pub(crate) fn draw(painter: &mut Painter<'_>, area: Rect, inspector: &Inspector,
 
     let rows = shown.into_iter().map(|line| (None, line)).collect();
     let max_scroll = draw_scrolled(painter, inner, Pane::Inspector, cx, rows);
-    record_pane(painter, area, Pane::Inspector, max_scroll);
+    register_scrollable_pane(painter, area, Pane::Inspector, max_scroll);
 
     // Without a frame, the keys share the row of the title.
     let keys = keys(is_abridged, cx);
     let full_width = width(&cx.theme.spell_arrows(&cx.catalog.format(&keys)).replace('`', ""));
     let taken = if has_frames(painter.buffer.area) { 0 } else { width(&title) + GAP };
     let is_short = taken + full_width > inner.width.into();
-    painter.pane_keys(area, &title, &cx.catalog.format_as(&keys, is_short));
+    painter.pane_key_hints(area, &title, &cx.catalog.format_as(&keys, is_short));
 }
 
 fn title(inspection: &Inspection, catalog: &MessageCatalog) -> String {

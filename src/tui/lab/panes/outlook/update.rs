@@ -25,13 +25,13 @@ impl OutlookPane {
     /// The commands that lead from the current step to the selected outcome.
     fn commands_to_selected_outcome(&self, run: &LabRun) -> Option<Vec<ScriptCommand>> {
         if let Some((exact, outcome)) = self.selected_outcome(run) {
-            let events = exact.run(outcome)?;
-            return Some(search::to_commands(&*exact.from, &events));
+            let events = exact.witness_run(outcome)?;
+            return Some(search::to_commands(&*exact.cluster, &events));
         }
 
         let bounded = self.outlook(run)?;
-        let events = &bounded.runs[self.selected_row(run)?];
-        Some(search::to_commands(&*bounded.from, events))
+        let events = &bounded.shortest_runs[self.selected_row(run)?];
+        Some(search::to_commands(&*bounded.start, events))
     }
 
     /// Finds out whether the selected entry can be lost with `batch=1`, by replaying the run with that option.
@@ -47,16 +47,16 @@ impl OutlookPane {
         }
 
         let exact = replay.exact_outlook().ok()?;
-        let same_entry = exact.findings.iter().find(|outcome| {
+        let same_entry = exact.verdicts.iter().find(|outcome| {
             matches!(outcome, ItemVerdict::Entry(other) if other.index == entry.index && other.term == entry.term)
         })?;
-        let events = exact.run(same_entry)?;
-        Some(PaneRequest::PlayInNewRun { setup, commands: search::to_commands(&*exact.from, &events) })
+        let events = exact.witness_run(same_entry)?;
+        Some(PaneRequest::PlayInNewRun { setup, commands: search::to_commands(&*exact.cluster, &events) })
     }
 
     /// Whether the outlook pane is open, and its list for the current step is not complete yet.
     pub(crate) fn needs_poll(&self, run: &LabRun, panes: &Panes) -> bool {
-        if panes.side() != Some(Pane::Outlook) || self.has_exact_outlook(run) {
+        if panes.side_pane() != Some(Pane::Outlook) || self.has_exact_outlook(run) {
             return false;
         }
         let is_bounded_search_over = self.cached_outlook(run).is_some_and(|bounded| bounded.is_over);
@@ -75,7 +75,7 @@ impl OutlookPane {
 
         let has_tried_exact = self.exact_outlook(run).is_some();
         if !has_tried_exact {
-            self.exact = Some((run.origin(), run.session().exact_outlook()));
+            self.exact = Some((run.step_id(), run.session().exact_outlook()));
             self.cached = None;
         }
         if self.has_exact_outlook(run) { WorkStatus::Finished } else { self.poll_bounded_search(run) }
@@ -97,5 +97,5 @@ impl OutlookPane {
 fn start_outlook_search(run: &LabRun) -> CachedOutlook {
     let search = OutlookSearch::of(run.session().history(), search::processors());
     let outlook = search.outlook.clone();
-    CachedOutlook { origin: run.origin(), outlook, is_over: false, search: search.in_background() }
+    CachedOutlook { origin: run.step_id(), outlook, is_over: false, search: search.in_background() }
 }

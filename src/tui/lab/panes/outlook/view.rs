@@ -24,12 +24,12 @@ pub(crate) fn add_outlook(pane: &OutlookPane, cx: PaneContext<'_>, rows: &mut Te
     let Some(outlook) = pane.outlook(cx.run) else { return rows.push(Line::from(theme.glyphs.more)) };
 
     let selected = selected_row(pane, cx);
-    for index in 0..outlook.prospects.len() {
-        rows.target = Some(Target::Prospect(index));
+    for index in 0..outlook.outcomes.len() {
+        rows.click_target = Some(Target::OutlookRow(index));
         let style = if selected == Some(index) { theme.highlight } else { theme.text };
         rows.paragraph(&describe_outcome(outlook, index, catalog), style);
     }
-    rows.target = None;
+    rows.click_target = None;
 
     for text in summary(outlook).iter() {
         rows.paragraph(&catalog.format(text), theme.strong);
@@ -50,14 +50,14 @@ fn add_exact_outlook(pane: &OutlookPane, cx: PaneContext<'_>, exact: &ExactOutlo
         rows.paragraph(&catalog.format(&text), theme.dim);
     }
     for (index, finding) in verdicts::listed_verdicts(exact).iter().enumerate() {
-        rows.target = Some(Target::Prospect(index));
+        rows.click_target = Some(Target::OutlookRow(index));
         let (start, reason) = verdicts::row(finding, catalog);
         rows.paragraph(start.trim_end(), if selected == Some(index) { theme.highlight } else { theme.text });
         if !reason.is_empty() {
-            rows.hanging("  ", &reason, theme.dim);
+            rows.hanging_paragraph("  ", &reason, theme.dim);
         }
     }
-    rows.target = None;
+    rows.click_target = None;
 
     rows.paragraph(&catalog.format(&verdicts::footnote(exact)), theme.dim);
     if let Some(text) = cx.run.facts().why_no_majority() {

@@ -32,8 +32,8 @@ fn add_search_state(cx: PaneContext<'_>, task: &SearchTask, rows: &mut TextRows)
     let PaneContext { theme, catalog, .. } = cx;
     let report = &task.report;
     let seconds = format!("{:.1}", task.elapsed.as_secs_f64());
-    let progress =
-        catalog.fill("finder.progress", &[("states", report.seen.into()), ("seconds", seconds.into())]);
+    let progress = catalog
+        .fill("finder.progress", &[("states", report.states_seen.into()), ("seconds", seconds.into())]);
     let has_ended_by_itself = report.progress.end.is_some();
 
     if let Some(error) = &report.error {
@@ -47,12 +47,12 @@ fn add_search_state(cx: PaneContext<'_>, task: &SearchTask, rows: &mut TextRows)
         rows.paragraph(&timed_out, theme.strong);
         rows.paragraph(&report.describe_coverage(catalog), theme.dim);
     } else if !task.has_found() {
-        rows.paragraph(&format!("{} {}", theme.glyphs.wait, report.answer(catalog)), theme.strong);
+        rows.paragraph(&format!("{} {}", theme.glyphs.wait, report.result_sentence(catalog)), theme.strong);
         for text in report.describe_end(catalog).iter() {
             rows.paragraph(text, theme.dim);
         }
     } else {
-        rows.paragraph(&format!("{} {}", theme.glyphs.yes, report.answer(catalog)), theme.strong);
+        rows.paragraph(&format!("{} {}", theme.glyphs.yes, report.result_sentence(catalog)), theme.strong);
         add_found_run(cx, task, rows);
         rows.paragraph(&progress, theme.dim);
     }
@@ -60,7 +60,7 @@ fn add_search_state(cx: PaneContext<'_>, task: &SearchTask, rows: &mut TextRows)
 
 /// Adds the numbered commands of the run that a search found, as many in a row as fit.
 fn add_found_run(cx: PaneContext<'_>, task: &SearchTask, rows: &mut TextRows) {
-    let numbered = task.report.commands.iter().enumerate();
+    let numbered = task.report.found_run.iter().enumerate();
     let commands: Vec<String> =
         numbered.map(|(index, line)| format!("{:>3} {}", index + 1, cx.catalog.names().show(line))).collect();
     let columns = rows.columns;

@@ -11,16 +11,18 @@
 
 use super::SequencePane;
 use crate::diagram::sequence::lanes::{Lanes, Symbol};
-use crate::diagram::sequence::{Mark, NodeEvent, Row};
+use crate::diagram::sequence::{NodeEvent, Row, RowEvent};
 use crate::model::UiText;
 use crate::model::overview::Tone;
 use crate::sim::history::MomentId;
 use crate::sim::history::causality::{CausalOrder, causal_order};
 use crate::sim::history::timeline::Timeline;
-use crate::tui::lab::panes::drawing::{PaneContext, record_click, record_pane, with_keys};
+use crate::tui::lab::panes::drawing::{
+    PaneContext, register_click, register_scrollable_pane, spans_with_styled_keys,
+};
 use crate::tui::lab::panes::{Pane, Target, events};
-use crate::tui::widgets::frame::{SIDES, has_frames};
-use crate::tui::widgets::paint::{Painter, below, shortened};
+use crate::tui::widgets::frame::{SIDE_MARGINS, has_frames};
+use crate::tui::widgets::paint::{Painter, below, wrap_to_max_lines};
 use crate::util::text_layout::{cut, width};
 use ratatui::layout::Rect;
 use ratatui::style::Style;
@@ -64,7 +66,7 @@ impl Columns {
         let rest = room.saturating_sub(margins + label_width);
 
         // Without a column of results, the labels may grow to their greatest width.
-        let narrowest_lanes = Lanes { count: nodes, pitch: Lanes::MIN_PITCH };
+        let narrowest_lanes = Lanes { count: nodes, columns_per_lane: Lanes::MIN_COLUMNS_PER_LANE };
         let has_results = rest >= narrowest_lanes.width() + GAP + MIN_RESULT_WIDTH;
         let after_label = if has_results {
             GAP + MIN_RESULT_WIDTH.max(room * 3 / 8)
@@ -73,7 +75,7 @@ impl Columns {
         };
         let lanes = spread_lanes(nodes, rest.saturating_sub(after_label));
 
-        let number_width = rows.iter().map(|row| width(&row.number())).fold(NUMBER_WIDTH, usize::max);
+        let number_width = rows.iter().map(|row| width(&row.step_label())).fold(NUMBER_WIDTH, usize::max);
         let first_lane = GUTTER + number_width + GAP;
         let label = first_lane + lanes.width() + NAME_OVERHANG + GAP;
 
@@ -89,7 +91,7 @@ impl Columns {
 fn spread_lanes(nodes: usize, columns: usize) -> Lanes {
     let gaps = nodes.saturating_sub(1).max(1);
     let pitch = columns.saturating_sub(1) / gaps;
-    Lanes { count: nodes, pitch: pitch.clamp(Lanes::MIN_PITCH, MAX_PITCH) }
+    Lanes { count: nodes, columns_per_lane: pitch.clamp(Lanes::MIN_COLUMNS_PER_LANE, MAX_PITCH) }
 }
 
 /// The rows that are visible.
@@ -130,10 +132,10 @@ impl Window {
     /// Scrolls to the selection or to the end of the run, and collects up to `room` rows.
     fn of(pane: &SequencePane, marked: Option<MomentId>, cx: PaneContext<'_>, room: usize) -> Window {
         let PaneContext { run, selection, .. } = cx;
-        let current = selection.current_event(run);
+        let current = selection.selected_or_next_event(run);
         let pending = events::view::listed_events(run, selection);
         // With nothing pending, show what `space` would do next.
-        let idle_event = if pending.is_empty() { run.ready_event(selection.node) } else { None };
+        let idle_event = if pending.is_empty() { run.event_for_idle_cluster(selection.node) } else { None };
         let past = pane.row_count();
         let pending_rows = pending.len() + usize::from(idle_event.is_some());
 
@@ -155,8 +157,8 @@ impl Window {
         if let Some(event) = idle_event
             && rows.len() < room
         {
-            let mark = Mark::Node(event.node().unwrap_or_default(), NodeEvent::of(&event));
-            rows.push(Row::pending(mark, events::view::ready_text(cx, &event), run.facts()));
+            let mark = RowEvent::Node(event.node().unwrap_or_default(), NodeEvent::of(&event));
+            rows.push(Row::pending(mark, events::view::idle_action_text(cx, &event), run.facts()));
             targets.push(None);
         }
 
@@ -175,8 +177,8 @@ fn pending_row(cx: PaneContext<'_>, target: Target) -> Row {
     if let Some(flight) = flight {
         return Row::in_flight(flight, cx.run.facts(), cx.catalog);
     }
-    let node = if let Target::Timer(node, _) = target { node } else { cx.selection.node };
-    Row::pending(Mark::Node(node, NodeEvent::Timer), events::view::timer_text(cx, target), cx.run.facts())
+    let node = if let Target::Timer { node, index: _ } = target { node } else { cx.selection.node };
+    Row::pending(RowEvent::Node(node, NodeEvent::Timer), events::view::timer_text(cx, target), cx.run.facts())
 }
 
 /// Draws the headings, the visible rows, and the legend if there is room. The causes and effects of the `marked` step
@@ -192,10 +194,10 @@ pub fn draw(
     let area = if has_frames(painter.buffer.area) {
         painter.pane(area, cx.catalog.get("map.sequence-title"), &[])
     } else {
-        area.inner(SIDES)
+        area.inner(SIDE_MARGINS)
     };
-    record_click(painter, area, Pane::InFlight, None);
-    record_pane(painter, area, Pane::InFlight, 0);
+    register_click(painter, area, Pane::InFlight, None);
+    register_scrollable_pane(painter, area, Pane::InFlight, 0);
 
     let (up, down) = theme.glyphs.scroll;
     let has_legend = area.height >= LEGEND_HEIGHT;
@@ -218,7 +220,7 @@ pub fn draw(
         let hidden = if line.bottom() == area.bottom() { window.hidden_below } else { 0 };
         let rest = draw_hidden_count(painter, line, columns, down, hidden);
         draw_row(painter, rest, columns, row);
-        record_click(painter, line, Pane::InFlight, target);
+        register_click(painter, line, Pane::InFlight, target);
     }
 
     if has_legend {
@@ -260,10 +262,16 @@ fn draw_headings(painter: &mut Painter<'_>, area: Rect, columns: Columns, cx: Pa
 
     for node in &cx.run.facts().nodes {
         let is_last = node.id.index() + 1 == columns.lanes.count;
-        let room = if is_last { NAME_OVERHANG + GAP } else { columns.lanes.pitch - 1 };
+        let room = if is_last { NAME_OVERHANG + GAP } else { columns.lanes.columns_per_lane - 1 };
         let name = cut(node.name(), room, "");
         let style = if node.id == cx.selection.node { theme.accent } else { theme.strong };
-        put_heading(painter, area, columns.first_lane + node.id.index() * columns.lanes.pitch, &name, style);
+        put_heading(
+            painter,
+            area,
+            columns.first_lane + node.id.index() * columns.lanes.columns_per_lane,
+            &name,
+            style,
+        );
     }
 }
 
@@ -277,7 +285,7 @@ fn draw_row(painter: &mut Painter<'_>, line: Rect, columns: Columns, row: &Row) 
     let is_pending = row.steps.is_none();
     let style = if is_pending { theme.dim } else { theme.term_text(row.hue) };
 
-    let number = row.number();
+    let number = row.step_label();
     let number_start = columns.first_lane - GAP - width(&number);
     put_cell(painter, line, number_start..columns.first_lane, &number, theme.dim);
     draw_lanes(painter, line, columns, row, style);
@@ -305,7 +313,7 @@ fn draw_texts(painter: &mut Painter<'_>, line: Rect, columns: Columns, row: &Row
     let is_pending = row.steps.is_none();
     let end = usize::from(line.width);
 
-    let result_style = if is_pending || row.mark == Mark::Heartbeats {
+    let result_style = if is_pending || row.event == RowEvent::IdleHeartbeats {
         theme.dim
     } else if row.tone == Tone::Neutral {
         theme.text
@@ -355,7 +363,7 @@ fn cause_marks(marked: Option<MomentId>, cx: PaneContext<'_>, rows: &[Row]) -> V
     let mut marks = Vec::with_capacity(rows.len());
     for row in rows {
         let offset = row.steps.and_then(|span| span.last.checked_sub(first));
-        let is_heartbeats = row.mark == Mark::Heartbeats;
+        let is_heartbeats = row.event == RowEvent::IdleHeartbeats;
         marks.push(match offset.and_then(|offset| order.get(offset as usize)) {
             Some(CausalOrder::Before) if !is_heartbeats => cause,
             Some(CausalOrder::After) if !is_heartbeats => effect,
@@ -389,14 +397,14 @@ pub fn selected_text(pane: &SequencePane, cx: PaneContext<'_>) -> Option<String>
     let index = pane.row_of(pane.selected_step(cx.run, cx.selection, cx.panes)?, cx.run)?;
     let row = pane.rows(index..index + 1, cx.catalog, cx.run).pop()?;
     let key = if row.label.is_empty() { "sequence.selected-event" } else { "sequence.selected" };
-    let text = UiText::plain(key).with("step", row.number());
+    let text = UiText::plain(key).with("step", row.step_label());
     Some(cx.catalog.format(&text.with("label", row.label).with("text", row.result)))
 }
 
 /// Draws the selected row's text, and its keys if a line is left.
 pub fn draw_selected(painter: &mut Painter<'_>, area: Rect, text: &str, cx: PaneContext<'_>) {
     let theme = painter.theme;
-    let lines = shortened(text, area.width.into(), area.height.into(), theme.glyphs.more);
+    let lines = wrap_to_max_lines(text, area.width.into(), area.height.into(), theme.glyphs.more);
     for (line, row) in lines.iter().zip(area.rows()) {
         painter.write((row.x, row.y), line, row.width, theme.strong);
     }
@@ -405,7 +413,9 @@ pub fn draw_selected(painter: &mut Painter<'_>, area: Rect, text: &str, cx: Pane
         && let Some(row) = area.rows().nth(lines.len())
     {
         let mut x = row.x;
-        for (text, style) in with_keys(painter.catalog.get("sequence.selected-keys"), theme.dim, theme) {
+        for (text, style) in
+            spans_with_styled_keys(painter.catalog.get("sequence.selected-keys"), theme.dim, theme)
+        {
             x = painter.put(row, (x, row.y), &text, style);
         }
     }

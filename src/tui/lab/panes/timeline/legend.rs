@@ -5,7 +5,7 @@
 
 use crate::model::UiText;
 use crate::tui::lab::panes::drawing::PaneContext;
-use crate::tui::widgets::frame::SIDES;
+use crate::tui::widgets::frame::SIDE_MARGINS;
 use crate::tui::widgets::paint::{Painter, Wording};
 use crate::util::text_layout::{cut, width};
 use ratatui::layout::Rect;
@@ -22,7 +22,7 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, cx: PaneContext<'_>) -> Rect 
         return area;
     }
 
-    let row = Rect { y: area.bottom() - 1, height: 1, ..area }.inner(SIDES);
+    let row = Rect { y: area.bottom() - 1, height: 1, ..area }.inner(SIDE_MARGINS);
     let mut legend = text(cx, Wording::Full);
     if width(&legend) > row.width.into() {
         legend = cut(&text(cx, Wording::Short), row.width.into(), cx.theme.glyphs.more);

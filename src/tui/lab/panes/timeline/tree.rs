@@ -11,11 +11,11 @@ pub struct BranchRow {
     /// The index of the branch in the history.
     pub branch: usize,
     /// The row of the branch that it split off from, or `None` for the first branch.
-    pub parent: Option<usize>,
+    pub parent_row: Option<usize>,
     /// The depth at which it split off.
-    pub fork: u64,
+    pub fork_depth: u64,
     /// The depth of its newest step.
-    pub tip: u64,
+    pub tip_depth: u64,
 }
 
 /// All branches from top to bottom, in the order of a depth-first walk.
@@ -40,9 +40,14 @@ pub fn rows(history: &History) -> Vec<BranchRow> {
     rows
 }
 
-fn branch_row(history: &History, branch: usize, parent: Option<usize>) -> BranchRow {
+fn branch_row(history: &History, branch: usize, parent_row: Option<usize>) -> BranchRow {
     let ends = &history.branches()[branch];
-    BranchRow { branch, parent, fork: history.depth(ends.fork_point), tip: history.depth(ends.tip) }
+    BranchRow {
+        branch,
+        parent_row,
+        fork_depth: history.depth(ends.fork_point),
+        tip_depth: history.depth(ends.tip),
+    }
 }
 
 /// The indexes of the `room` rows to show: those around the current branch, and among them the `earlier` branch.
@@ -64,7 +69,7 @@ pub fn visible_rows(rows: &[BranchRow], current: usize, earlier: Option<usize>, 
 }
 
 /// The branch `by` rows below the current one.
-pub fn neighbor(history: &History, by: isize) -> Option<usize> {
+pub fn neighboring_branch(history: &History, by: isize) -> Option<usize> {
     let rows = rows(history);
     let current_row = rows.iter().position(|row| row.branch == history.branch_index())?;
     let neighbor = current_row.saturating_add_signed(by).min(rows.len() - 1);
@@ -73,25 +78,25 @@ pub fn neighbor(history: &History, by: isize) -> Option<usize> {
 
 /// The depths that fit into the columns of the screen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Window {
+pub struct VisibleDepths {
     pub first: u64,
     pub last: u64,
     /// The number of columns from one step to the next.
-    pub spacing: u64,
+    pub columns_per_step: u64,
 }
 
-impl Window {
+impl VisibleDepths {
     /// Everything if it fits, with as much space as possible; otherwise the part around the current depth.
-    pub fn new(deepest: u64, current_depth: u64, columns: u64) -> Window {
-        for spacing in [3, 2, 1] {
-            if deepest * spacing < columns {
-                return Window { first: 0, last: deepest, spacing };
+    pub fn new(deepest: u64, current_depth: u64, columns: u64) -> VisibleDepths {
+        for columns_per_step in [3, 2, 1] {
+            if deepest * columns_per_step < columns {
+                return VisibleDepths { first: 0, last: deepest, columns_per_step };
             }
         }
 
         let columns = columns.max(1);
         let first = current_depth.saturating_sub(columns / 2).min(deepest + 1 - columns);
-        Window { first, last: first + columns - 1, spacing: 1 }
+        VisibleDepths { first, last: first + columns - 1, columns_per_step: 1 }
     }
 
     pub fn contains(&self, depth: u64) -> bool {
@@ -100,14 +105,14 @@ impl Window {
 
     /// The column of a depth that the window contains.
     pub fn column(&self, depth: u64) -> usize {
-        ((depth - self.first) * self.spacing) as usize
+        ((depth - self.first) * self.columns_per_step) as usize
     }
 
     /// How many steps of a row are before and after the window.
     pub fn hidden_counts(&self, row: &BranchRow) -> (u64, u64) {
         // The steps up to the fork belong to the parent's row.
-        let start = if row.parent.is_some() { row.fork + 1 } else { 0 };
-        let end = row.tip + 1;
+        let start = if row.parent_row.is_some() { row.fork_depth + 1 } else { 0 };
+        let end = row.tip_depth + 1;
 
         let before = self.first.min(end).saturating_sub(start);
         let after = end.saturating_sub(start.max(self.last + 1));

@@ -15,10 +15,10 @@ const TIME_LIMIT: Duration = Duration::from_secs(30);
 const STEPS_PER_REPORT: u64 = 1_000;
 
 /// What a turn of the search has led to.
-pub(crate) enum Polled {
+pub(crate) enum PollResult {
     Idle,
     /// The search could not start, and the report has the error.
-    Impossible,
+    FailedToStart,
     Report {
         has_ended: bool,
     },
@@ -34,15 +34,15 @@ impl VerdictsPane {
     }
 
     /// Starts, stops or polls the search, so that it is about the protocol that the open pane shows.
-    pub(crate) fn poll(&mut self, elapsed: Duration, run: &LabRun, panes: &Panes) -> Polled {
+    pub(crate) fn poll(&mut self, elapsed: Duration, run: &LabRun, panes: &Panes) -> PollResult {
         if !self.needs_poll(run, panes) {
-            return Polled::Idle;
+            return PollResult::Idle;
         }
         if self.current(run, panes).is_none() {
             // A search that nobody is waiting for is stopped. A finished one is kept for when its pane opens again.
             self.latest.take_if(|verdicts| verdicts.search.is_some());
             if !are_shown(run, panes) {
-                return Polled::Idle;
+                return PollResult::Idle;
             }
             self.start(run);
         }
@@ -50,9 +50,9 @@ impl VerdictsPane {
     }
 
     /// Takes the newest report of the search, and stops the search once its time is up.
-    fn collect(&mut self, elapsed: Duration, run: &LabRun, panes: &Panes) -> Polled {
-        let Some(verdicts) = &mut self.latest else { return Polled::Idle };
-        let Some(search) = &verdicts.search else { return Polled::Impossible };
+    fn collect(&mut self, elapsed: Duration, run: &LabRun, panes: &Panes) -> PollResult {
+        let Some(verdicts) = &mut self.latest else { return PollResult::Idle };
+        let Some(search) = &verdicts.search else { return PollResult::FailedToStart };
         let (report, is_over) = search.poll();
         verdicts.report = report;
         verdicts.elapsed += elapsed;
@@ -64,10 +64,10 @@ impl VerdictsPane {
 
         // The user may have asked to watch the failing run before there was one.
         let has_answer = has_ended || self.failing_run(run, panes).is_some();
-        if has_answer && std::mem::take(&mut self.is_awaited) {
-            return Polled::AwaitedAnswer;
+        if has_answer && std::mem::take(&mut self.awaits_failing_run) {
+            return PollResult::AwaitedAnswer;
         }
-        Polled::Report { has_ended }
+        PollResult::Report { has_ended }
     }
 
     /// Starts the search for the protocol as it is now. If that is impossible, the report has the error.
@@ -84,9 +84,9 @@ impl VerdictsPane {
     }
 
     /// Answers a `g` that comes before the search has found a failing run. The verdicts must be shown.
-    pub(crate) fn wait_for_finding(&mut self, run: &LabRun, panes: &Panes) -> UiText {
+    pub(crate) fn await_failing_run(&mut self, run: &LabRun, panes: &Panes) -> UiText {
         let is_searching = self.current(run, panes).is_none_or(|verdicts| verdicts.search.is_some());
-        self.is_awaited = is_searching;
+        self.awaits_failing_run = is_searching;
         let key = if is_searching { "algorithm.still-searching" } else { "algorithm.none-found" };
         UiText::plain(key)
     }

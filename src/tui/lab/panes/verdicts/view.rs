@@ -7,7 +7,7 @@
 use super::{VerdictsPane, are_shown, check_applicable};
 use crate::experiments::what_if::{FailingRun, SearchResult, WhatIfReport, wording};
 use crate::model::Datum;
-use crate::tui::lab::panes::drawing::{PaneContext, with_keys};
+use crate::tui::lab::panes::drawing::{PaneContext, spans_with_styled_keys};
 use crate::tui::widgets::paint::TextRows;
 use crate::util::text::join;
 use crate::util::text_layout::{pad, width};
@@ -24,8 +24,8 @@ pub fn rows<'a>(pane: &VerdictsPane, cx: PaneContext<'a>) -> Vec<Row<'a>> {
     let catalog = cx.catalog;
     if !are_shown(cx.run, cx.panes) {
         // While a failing run is played, the only verdict is about that run.
-        let Some(story) = cx.run.story().filter(|story| story.is_failing()) else { return Vec::new() };
-        let Some(finding) = &story.subject.finding else { return Vec::new() };
+        let Some(story) = cx.run.bug_story().filter(|story| story.is_failing()) else { return Vec::new() };
+        let Some(finding) = &story.subject.failing_run else { return Vec::new() };
         let is_over = cx.run.facts().step >= story.last_step;
         let run = if is_over { "algorithm.this-run" } else { "algorithm.rest-of-run" };
         let text = failure_text(run, finding, cx);
@@ -44,7 +44,7 @@ pub fn rows<'a>(pane: &VerdictsPane, cx: PaneContext<'a>) -> Vec<Row<'a>> {
     let mut rows =
         vec![verdict_row("what-if.safety", safety, wording::safety_verdict(safety, catalog), pane, cx)];
     // Once safety has failed, progress is worth a row only if it fails too.
-    if safety.finding.is_none() || progress.finding.is_some() {
+    if safety.failing_run.is_none() || progress.failing_run.is_some() {
         rows.push(verdict_row(
             "what-if.progress",
             progress,
@@ -64,7 +64,7 @@ fn verdict_row<'a>(
     pane: &VerdictsPane,
     cx: PaneContext<'a>,
 ) -> Row<'a> {
-    if let Some(finding) = &verdict.finding {
+    if let Some(finding) = &verdict.failing_run {
         let mut violations = cx.run.facts().safety.violations.iter();
         let fails_here = violations.any(|violation| Some(violation.guarantee) == finding.failure.guarantee());
         let run = if fails_here { "algorithm.this-run" } else { "algorithm.another-run" };
@@ -74,7 +74,7 @@ fn verdict_row<'a>(
     let is_searching =
         !verdict.is_final && pane.current(cx.run, cx.panes).is_none_or(|verdicts| verdicts.search.is_some());
     let text = if is_searching {
-        cx.catalog.fill("algorithm.searching", &wording::count_arguments(verdict))
+        cx.catalog.fill("algorithm.searching", &wording::run_and_step_counts(verdict))
     } else {
         summary
     };
@@ -95,7 +95,7 @@ fn failure_text(run: &'static str, finding: &FailingRun, cx: PaneContext<'_>) ->
         None => catalog.fill("algorithm.stuck", &[("run", run.into())]),
     };
     let has_bug = !cx.run.facts().injected_bugs.is_empty();
-    if finding.is_baseline && has_bug {
+    if finding.fails_without_change && has_bug {
         catalog.fill("algorithm.baseline", &[("verdict", text.into())])
     } else {
         text
@@ -113,11 +113,11 @@ pub fn add_rows(pane: &VerdictsPane, cx: PaneContext<'_>, lines: &mut TextRows) 
     for row in rows {
         let style = if row.has_failed { cx.theme.bad } else { cx.theme.text };
         match row.label {
-            Some(label) => lines.hanging(&pad(label, label_width, ""), &row.text, style),
+            Some(label) => lines.hanging_paragraph(&pad(label, label_width, ""), &row.text, style),
             None if must_name_key => {
                 must_name_key = false;
                 let text = cx.catalog.fill("algorithm.shows-it", &[("verdict", row.text.into())]);
-                lines.spans(&with_keys(&text, style, cx.theme));
+                lines.spans(&spans_with_styled_keys(&text, style, cx.theme));
             }
             None => lines.paragraph(&row.text, style),
         }
@@ -125,7 +125,7 @@ pub fn add_rows(pane: &VerdictsPane, cx: PaneContext<'_>, lines: &mut TextRows) 
 }
 
 /// What playing the failing run shows, with its length, if there is one.
-pub fn watch_label(pane: &VerdictsPane, cx: PaneContext<'_>) -> Option<String> {
+pub fn play_failing_run_label(pane: &VerdictsPane, cx: PaneContext<'_>) -> Option<String> {
     let finding = pane.failing_run(cx.run, cx.panes)?;
     let is_stuck = finding.failure.guarantee().is_none();
     let key = if is_stuck { "algorithm.watch-stuck" } else { "algorithm.watch-violation" };
@@ -144,17 +144,17 @@ pub fn add_in_full(pane: &VerdictsPane, cx: PaneContext<'_>, lines: &mut TextRow
         let values = [("verdict", wording::describe_failure(finding, catalog).into())];
         lines.paragraph(&catalog.fill("algorithm.in-that-run", &values), theme.text);
     }
-    for text in notes(pane, cx) {
+    for text in coverage_notes(pane, cx) {
         lines.paragraph(&text, theme.dim);
     }
 }
 
 /// What was and was not tried, and how to ask something else.
-pub fn notes(pane: &VerdictsPane, cx: PaneContext<'_>) -> Vec<String> {
+pub fn coverage_notes(pane: &VerdictsPane, cx: PaneContext<'_>) -> Vec<String> {
     let PaneContext { catalog, run, .. } = cx;
     let is_unchanged = run.facts().injected_bugs.is_empty() && run.session().setup().program.is_none();
     let mut notes: Vec<String> = Vec::new();
-    if is_unchanged && run.has_bugs() && pane.failing_run(cx.run, cx.panes).is_none() {
+    if is_unchanged && run.has_injectable_bugs() && pane.failing_run(cx.run, cx.panes).is_none() {
         notes.push(catalog.get("algorithm.no-bug-yet").into());
     }
 
@@ -162,8 +162,9 @@ pub fn notes(pane: &VerdictsPane, cx: PaneContext<'_>) -> Vec<String> {
         && verdicts.report.error.is_none()
     {
         let report = &verdicts.report;
-        let untried = join(report.untried.iter().map(|kind| catalog.format(&kind.text)), &catalog.comma());
-        let values = [("sizes", Datum::texts(&report.sizes)), ("untried", untried.into())];
+        let untried =
+            join(report.untried_event_kinds.iter().map(|kind| catalog.format(&kind.text)), &catalog.comma());
+        let values = [("sizes", Datum::texts(&report.cluster_sizes)), ("untried", untried.into())];
         notes.push(catalog.fill("algorithm.scope", &values));
     }
 

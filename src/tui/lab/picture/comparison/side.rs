@@ -8,7 +8,7 @@ use crate::session::OtherRun;
 use crate::session::clients::attempts::AttemptRow;
 use crate::session::compare::text::{describe_bugs, describe_impossible};
 use crate::session::compare::{Variation, leader_of};
-use crate::tui::lab::panes::clients::knowledge;
+use crate::tui::lab::panes::clients::client_status_text;
 use crate::tui::lab::panes::drawing::PaneContext;
 use crate::tui::widgets::paint::Wording;
 use crate::util::text::join;
@@ -21,12 +21,12 @@ const RECENT_REQUESTS: usize = 3;
 pub(super) struct Side<'a> {
     pub title: String,
     /// What is written beside the title, which may be nothing.
-    pub state: Span<'static>,
+    pub title_status: Span<'static>,
     pub facts: &'a Facts,
     pub table: &'a NodeTable,
     pub requests: &'a [AttemptRow],
     /// Why the run does not do what the other one does.
-    pub remark: Option<String>,
+    pub divergence_reason: Option<String>,
 }
 
 impl<'a> Side<'a> {
@@ -55,24 +55,24 @@ impl<'a> Side<'a> {
         });
         let has_other_protocol = other.kind == OtherRun::SameFaults(Variation::Protocol);
         let retries = retry_remark(run.facts(), catalog).filter(|_| has_other_protocol);
-        let reads =
-            read_remark(&run.cache().requests, &other.requests, catalog).filter(|_| has_other_protocol);
+        let reads = read_remark(&run.cache().client_requests, &other.requests, catalog)
+            .filter(|_| has_other_protocol);
         Some([
             Side {
                 title,
-                state: state(run.facts(), cx).unwrap_or_default(),
+                title_status: state(run.facts(), cx).unwrap_or_default(),
                 facts: run.facts(),
                 table: &run.cache().overview.table,
-                requests: &run.cache().requests,
-                remark: idle_remark(run.facts(), catalog).filter(|_| has_same_faults).or(retries),
+                requests: &run.cache().client_requests,
+                divergence_reason: idle_remark(run.facts(), catalog).filter(|_| has_same_faults).or(retries),
             },
             Side {
                 title: other_title,
-                state: state(&other.facts, cx).unwrap_or_default(),
+                title_status: state(&other.facts, cx).unwrap_or_default(),
                 facts: &other.facts,
                 table: &other.table,
                 requests: &other.requests,
-                remark: refusal.or_else(|| bug_remark(&other.facts, cx)).or(reads),
+                divergence_reason: refusal.or_else(|| bug_remark(&other.facts, cx)).or(reads),
             },
         ])
     }
@@ -87,7 +87,7 @@ impl<'a> Side<'a> {
             let (known, style) = match request.attempt.status {
                 // Whether a reply can still come depends on the protocol, and the client cannot tell.
                 RequestStatus::Pending => (catalog.get("fate.waiting").into(), theme.dim),
-                _ => knowledge(request, cx),
+                _ => client_status_text(request, cx),
             };
             let mut line = Line::from(vec![subject, Span::styled(known, style)]);
 
@@ -151,7 +151,7 @@ fn bug_remark(other: &Facts, cx: PaneContext<'_>) -> Option<String> {
     if cx.run.session().twin()?.hides_timer_bug(cx.run.session().history()) {
         return Some(cx.catalog.get("versus.timeouts-copied").into());
     }
-    (super::is_safe(other) && cx.run.compared_bug().is_some())
+    (super::is_safe(other) && cx.run.bug_only_in_other_run().is_some())
         .then(|| cx.catalog.get("versus.bug-harmless").into())
 }
 

@@ -4,11 +4,11 @@
 //! heartbeats among other messages, the replies to them, and messages to a node that is down.
 
 use super::folding::{Folding, fold};
-use super::{Arrow, Fate, MessageGroup, Row};
+use super::{Arrow, ArrowFate, MessageGroup, Row};
 use crate::diagram::contents::{ShownMessage, grouping};
 use crate::model::NodeSet;
 use crate::tui::widgets::lanes::LaneScene;
-use crate::tui::widgets::map::Flight;
+use crate::tui::widgets::map::MovingMessage;
 
 /// Whether like messages in flight share a row.
 #[derive(Clone, Copy, PartialEq)]
@@ -44,9 +44,9 @@ impl<'a> InFlight<'a> {
                 fate,
                 is_sent_earlier: false,
                 is_selected: selected == Some(position),
-                is_background: scene.background.binary_search(&message.id).is_ok(),
-                rival: flight.rival,
-                likeness: grouping_key,
+                is_background: scene.background_message_ids.binary_search(&message.id).is_ok(),
+                rival_candidate: flight.rival_candidate,
+                grouping_key,
             });
         }
         InFlight { scene, arrows, down }
@@ -65,7 +65,7 @@ impl<'a> InFlight<'a> {
             rows = self.rows(Density::Shared);
         }
         // A typed command needs the number of each message.
-        if rows.len() <= room || self.scene.has_numbers {
+        if rows.len() <= room || self.scene.shows_message_ids {
             return rows;
         }
         fold(self.unfolded_rows(Density::Shared), self.down, Folding::All)
@@ -73,22 +73,25 @@ impl<'a> InFlight<'a> {
 
     /// Whether the messages that are beside the point take as few rows as possible.
     fn is_compact(&self) -> bool {
-        self.scene.prefers_trail && !self.scene.has_numbers
+        self.scene.compacts_pending_for_trail && !self.scene.shows_message_ids
     }
 
     fn unfolded_rows(&self, density: Density) -> Vec<Row<'a>> {
         let mut rows = Vec::new();
         // For each row of like messages, its index among those.
         let mut indexes = vec![None; self.arrows.len()];
-        let mut timer = self.scene.next.as_ref();
+        let mut timer = self.scene.next_event.as_ref();
 
         for (position, &arrow) in self.arrows.iter().enumerate() {
-            rows.extend(timer.take_if(|timer| timer.position == position).map(Row::Timer));
+            rows.extend(timer.take_if(|timer| timer.messages_before == position).map(Row::Timer));
 
-            let is_minor = arrow.message.is_minor(self.scene.background, self.down);
+            let is_minor = arrow.message.is_background(self.scene.background_message_ids, self.down);
             let shares = density == Density::Shared || (is_minor && self.is_compact());
-            let index =
-                if shares { *indexes[arrow.likeness.row].get_or_insert(rows.len()) } else { rows.len() };
+            let index = if shares {
+                *indexes[arrow.grouping_key.row_class].get_or_insert(rows.len())
+            } else {
+                rows.len()
+            };
             match rows.get_mut(index) {
                 Some(Row::Messages(group)) => group.arrows.push(arrow),
                 _ => rows.push(Row::Messages(MessageGroup::new(vec![arrow]))),
@@ -99,14 +102,15 @@ impl<'a> InFlight<'a> {
     }
 }
 
-fn fate_of(flight: &Flight<'_>, scene: &LaneScene<'_>, down: NodeSet) -> Fate {
-    let ShownMessage { from, to, arrives, .. } = *flight.message;
-    if arrives && !flight.is_lost {
-        return Fate::Arrives;
+fn fate_of(flight: &MovingMessage<'_>, scene: &LaneScene<'_>, down: NodeSet) -> ArrowFate {
+    let ShownMessage { from, to, can_arrive, .. } = *flight.message;
+    if can_arrive && !flight.is_lost {
+        return ArrowFate::Arrives;
     }
 
     let diagram = scene.map.diagram;
-    let crosses_partition = diagram.groups.iter().any(|group| group.contains(from) != group.contains(to));
-    let is_cut = crosses_partition || diagram.cuts.contains(&(from, to));
-    if flight.is_lost || is_cut || down.contains(to) { Fate::Blocked } else { Fate::Waits }
+    let crosses_partition =
+        diagram.partition_groups.iter().any(|group| group.contains(from) != group.contains(to));
+    let is_cut = crosses_partition || diagram.cut_links.contains(&(from, to));
+    if flight.is_lost || is_cut || down.contains(to) { ArrowFate::Blocked } else { ArrowFate::Waits }
 }

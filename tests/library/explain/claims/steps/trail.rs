@@ -131,14 +131,14 @@ fn fault_of_last_step(lab: &Lab, trace: &Trace) -> Option<String> {
             _ => "Received",
         };
         if (arrow.message.from, arrow.message.to) != (message.from(), message.to())
-            || format!("{:?}", arrow.end) != end
+            || format!("{:?}", arrow.outcome) != end
         {
             return Some("an arrow has a wrong end".into());
         }
-        if row.down.contains(message.from()) && !arrow.is_sent_earlier {
+        if row.down_nodes.contains(message.from()) && !arrow.is_sent_earlier {
             return Some("a dead node sends".into());
         }
-        if row.down.contains(message.to()) && end != "Lost" {
+        if row.down_nodes.contains(message.to()) && end != "Lost" {
             return Some("a dead node receives".into());
         }
     }

@@ -15,7 +15,7 @@ fn after(place: &str, keys: &str) -> Player {
 
 fn after_in(language: Language, place: &str, keys: &str) -> Player {
     let (id, task) = place.split_once('/').unwrap();
-    let mut player = Player::open(id, lesson(id).unwrap().task(task).unwrap_or(0), language);
+    let mut player = Player::open(id, lesson(id).unwrap().task_index(task).unwrap_or(0), language);
     player.press(keys);
     player
 }
@@ -54,7 +54,7 @@ fn the_arrow_leaves_older_heartbeats_in_flight() {
 fn a_second_arrow_delivers_the_replies() {
     let player = after("raft-election/step-down", "↓*4 → →");
     assert_fair(&player);
-    assert!(player.page().is_reached(), "{}", player.screen);
+    assert!(player.page().is_task_solved(), "{}", player.screen);
 }
 
 #[test]
@@ -208,7 +208,7 @@ fn a_node_that_the_solution_never_asks_gets_the_deposit_that_the_text_names() {
 #[test]
 fn a_stray_move_after_the_win_unticks_no_goal() {
     let player = after("one-decides/cable", "3 x t x k");
-    assert!(player.page().is_reached() && !player.shows("○ The network"), "{}", player.screen);
+    assert!(player.page().is_task_solved() && !player.shows("○ The network"), "{}", player.screen);
     assert_eq!(player.moves().len(), 2);
 }
 
@@ -233,7 +233,7 @@ fn the_last_hint_of_figure_8_can_be_followed_from_a_near_win() {
         let mut player = after_in(language, "raft-figure-8/goal", "1 t →*5 2 r t → → H H");
         assert!(player.says("way.time-out"), "{}", player.screen);
         player.press("t → →");
-        assert!(player.page().is_reached(), "{}", player.screen);
+        assert!(player.page().is_task_solved(), "{}", player.screen);
     }
 }
 
@@ -334,7 +334,7 @@ fn a_hint_names_a_move_that_wins_at_once() {
     let mut player = after("one-decides/cable", "1 x H H");
     assert!(player.says("way.time-out"), "{}", player.screen);
     player.press("t");
-    assert!(player.page().is_reached(), "{}", player.screen);
+    assert!(player.page().is_task_solved(), "{}", player.screen);
 }
 
 #[test]
@@ -342,7 +342,7 @@ fn a_hint_names_a_move_that_wins_at_once() {
 fn no_hint_delivers_a_message_that_a_later_ballot_makes_needless() {
     let mut player = after("paxos-four-messages/overtake", "space H H → → H t");
     let mut hints = String::new();
-    while !player.page().is_reached() {
+    while !player.page().is_task_solved() {
         player.press("H");
         assert!(player.says("way.next"), "{}", player.screen);
         hints += player.screen.split_once("Your next move").unwrap().1;

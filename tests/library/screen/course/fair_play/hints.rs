@@ -3,9 +3,9 @@
 use super::player::{Player, has_words_of, squeezed};
 use super::rule::Rule;
 use synod::model::Event;
-use synod::teaching::lesson::markup::plain;
+use synod::teaching::lesson::markup::plain_lines;
 use synod::teaching::lesson::sheet::TextRole;
-use synod::tui::lab::mission::Stage;
+use synod::tui::lab::mission::MissionStage;
 use synod::tui::lesson::update::refresh;
 
 /// The phrase for each move, and the key that makes it.
@@ -24,16 +24,16 @@ const KEYS: [(&str, &str); 10] = [
 const MAX_HINTS: usize = 80;
 
 fn hint(player: &Player) -> Option<String> {
-    let item = player.page().runner.items().into_iter().find(|item| item.role == TextRole::Hint)?;
-    Some(plain(&item.blocks).concat())
+    let item = player.page().runner.page_items().into_iter().find(|item| item.role == TextRole::Hint)?;
+    Some(plain_lines(&item.blocks).concat())
 }
 
 pub fn check_written(player: &mut Player) {
     let goes_back = player.says("way.hint-passed");
-    let is_missed = player.page().runner.why_missed(&player.page().runner.facts()).is_some();
+    let is_missed = player.page().runner.why_mission_is_lost(&player.page().runner.facts()).is_some();
     let has_failed = match player.stage() {
         // After one ending, the other one needs a new run.
-        Some(stage) => matches!(stage, Stage::Missed | Stage::Ended),
+        Some(stage) => matches!(stage, MissionStage::GoalMissed | MissionStage::OneEndingReached),
         None => player.is_lost() || is_missed,
     };
     player.require(Rule::WrittenHint, has_failed || !goes_back, "there is no need to go back");
@@ -44,7 +44,7 @@ pub fn check_written(player: &mut Player) {
 
     let Some(hint) = hint(player).filter(|_| is_exercise) else { return };
     let written = player.page().runner.every_hint();
-    let is_later = written.iter().skip(1).any(|later| hint.ends_with(&plain(later).concat()));
+    let is_later = written.iter().skip(1).any(|later| hint.ends_with(&plain_lines(later).concat()));
     if has_failed {
         let has_label = if is_later { is_for_start } else { goes_back };
         player.require(Rule::WrittenHint, has_label, "the run has passed the hint");
@@ -66,11 +66,11 @@ pub fn follow(player: &mut Player) {
     }
 
     for _ in 0..MAX_HINTS {
-        if player.page().is_reached() {
+        if player.page().is_task_solved() {
             return;
         }
         player.outcome.has_followed_hints = true;
-        while player.page().runner.has_hint() {
+        while player.page().runner.has_unshown_hint() {
             player.press("H");
         }
 
@@ -84,7 +84,7 @@ pub fn follow(player: &mut Player) {
 
 fn type_command(player: &mut Player, command: &str) {
     let page = player.state.screens.lesson_mut().unwrap();
-    page.runner.act(command, &mut |_| {}).unwrap();
+    page.runner.run_command(command, &mut |_| {}).unwrap();
     refresh(page);
     player.look();
 }

@@ -56,7 +56,7 @@ impl Before {
             label,
             command,
             is_in_footer: footer_keys(&player.state).iter().any(|(offered, _)| *offered == key),
-            moves: turn.attempt.events() as usize,
+            moves: turn.attempt.event_count() as usize,
             selected,
             in_flight: flights.iter().map(|flight| flight.message.id().0).collect(),
             broadcast: deliverable.filter(|id| name_of(*id) == selected.and_then(name_of)).collect(),
@@ -65,7 +65,7 @@ impl Before {
 
     pub fn check(&self, player: &mut Player) {
         if let Some(lab) = player.state.screens.lab() {
-            let is_refused = matches!(lab.notice, Some(Notice::Stopped(_)));
+            let is_refused = matches!(lab.notice, Some(Notice::CommandFailed(_)));
             return player.require(Rule::Key, !(self.is_in_footer && is_refused), "the key is refused");
         }
 
@@ -108,7 +108,7 @@ impl Before {
         let delivered: BTreeSet<u64> =
             made.iter().filter_map(Event::message_action).map(|(_, id)| id.0).collect();
         let fault = format!("delivered {delivered:?} instead of {:?}", self.broadcast);
-        if player.page().is_reached() {
+        if player.page().is_task_solved() {
             return player.require(Rule::Broadcast, delivered.is_subset(&self.broadcast), &fault);
         }
         player.require(Rule::Broadcast, delivered == self.broadcast, &fault);

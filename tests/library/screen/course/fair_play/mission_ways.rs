@@ -25,7 +25,7 @@ pub fn reach_goal(mut state: State, attempts: usize) -> bool {
 
     let mut random = Rng(0);
     (0..attempts).any(|_| {
-        runner.act(&format!("goto {start}"), &mut |_| {}).unwrap();
+        runner.run_command(&format!("goto {start}"), &mut |_| {}).unwrap();
         // Some ways need the messages in flight. Others need a new round, for which random moves rarely clear the way.
         if random.below(2) == 0 {
             try_all(runner, &clear_up(&runner.facts()));
@@ -43,7 +43,7 @@ fn solution_reaches_goal(runner: &mut Runner, goals_before: usize) -> bool {
         if steps_back.is_some_and(|steps| runner.facts().step < first_step + steps) {
             break;
         }
-        _ = runner.act(&command, &mut |_| {});
+        _ = runner.run_command(&command, &mut |_| {});
         if goals_reached(runner) > goals_before {
             return true;
         }
@@ -58,7 +58,7 @@ fn random_moves_reach_goal(runner: &mut Runner, goals_before: usize, random: &mu
         if goals_reached(runner) > goals_before {
             return true;
         }
-        if runner.why_missed(&runner.facts()).is_some() {
+        if runner.why_mission_is_lost(&runner.facts()).is_some() {
             break;
         }
     }
@@ -68,19 +68,21 @@ fn random_moves_reach_goal(runner: &mut Runner, goals_before: usize, random: &mu
 /// Runs the commands. One that is impossible now changes nothing.
 fn try_all(runner: &mut Runner, commands: &[String]) {
     for command in commands {
-        _ = runner.act(command, &mut |_| {});
+        _ = runner.run_command(command, &mut |_| {});
     }
 }
 
 fn goals_reached(runner: &Runner) -> usize {
-    runner.conditions().iter().filter(|(_, is_reached)| *is_reached).count()
+    runner.conditions_with_status().iter().filter(|(_, is_reached)| *is_reached).count()
 }
 
 /// Clears up, and repeats the events before the mission and each ending of its solution.
 fn fresh_attempt(runner: &Runner) -> Vec<String> {
     let playthrough = runner.playthrough();
-    let opening =
-        playthrough.run.copy_until(playthrough.played_tasks[runner.position().task].begin.moment).script();
+    let opening = playthrough
+        .run
+        .copy_until(playthrough.played_tasks[runner.position().task].start_state.moment)
+        .script();
     let solution = runner.task().commands().map(|command| command.command.to_string());
 
     let mut commands = clear_up(&runner.facts());

@@ -19,14 +19,14 @@ pub fn win_after(player: &Player, moves: &[Event], attempts: usize) -> bool {
     let mut copy = player.reopened();
     let runner = &mut copy.state.screens.lesson_mut().unwrap().runner;
     for event in moves {
-        runner.act(&ScriptCommand::Event(event.clone()).to_string(), &mut |_| {}).unwrap();
+        runner.run_command(&ScriptCommand::Event(event.clone()).to_string(), &mut |_| {}).unwrap();
     }
     let start = runner.learner_run().unwrap().run.history().cursor();
     let solution: Vec<String> = runner.task().commands().map(|command| command.command.to_string()).collect();
 
     let mut random = Rng(0);
     (0..attempts).any(|_| {
-        runner.change(|run| run.run(ScriptCommand::Goto(start as u64), &mut |_| {})).unwrap();
+        runner.change_learner_run(|run| run.run(ScriptCommand::Goto(start as u64), &mut |_| {})).unwrap();
         attempt(runner, &solution, &mut random)
     })
 }
@@ -36,20 +36,20 @@ fn attempt(runner: &mut Runner, solution: &[String], random: &mut Rng) -> bool {
     let random_moves = random.below(MAX_RANDOM_MOVES) >> random.below(4);
     for _ in 0..random_moves {
         let Some(command) = random.pick(&own_moves(runner, solution)) else { break };
-        _ = runner.act(&command, &mut |_| {});
+        _ = runner.run_command(&command, &mut |_| {});
     }
 
     let ending = &solution[random.below(solution.len())..];
     for command in ending.iter().filter(|command| !["back", "goto"].contains(&verb(command))) {
-        _ = runner.act(command, &mut |_| {});
+        _ = runner.run_command(command, &mut |_| {});
     }
-    runner.learner_run().unwrap().attempt.reached.is_some()
+    runner.learner_run().unwrap().attempt.solved_after_events.is_some()
 }
 
 /// The commands that can be tried now. There are none once the attempt is decided.
 fn own_moves(runner: &Runner, solution: &[String]) -> Vec<String> {
     let turn = runner.learner_run().unwrap();
-    if turn.attempt.is_lost || turn.attempt.reached.is_some() {
+    if turn.attempt.is_lost || turn.attempt.solved_after_events.is_some() {
         return Vec::new();
     }
 

@@ -12,9 +12,9 @@ use synod::diagram::Diagram;
 use synod::i18n::Language;
 use synod::model::Event;
 use synod::tui::app::{State, update};
-use synod::tui::lab::mission::Stage;
+use synod::tui::lab::mission::MissionStage;
 use synod::tui::lesson::LessonScreen;
-use synod::tui::lesson::update::wake_in;
+use synod::tui::lesson::update::time_to_next_tick;
 
 #[derive(Default)]
 pub struct Outcome {
@@ -68,7 +68,7 @@ impl Player {
         page(&self.state)
     }
 
-    pub fn stage(&self) -> Option<Stage> {
+    pub fn stage(&self) -> Option<MissionStage> {
         Some(self.state.screens.lab()?.run.mode.mission()?.stage)
     }
 
@@ -114,7 +114,7 @@ impl Player {
         self.pressed.push(keys.into());
         for input in parse(keys) {
             match input {
-                _ if self.page().is_reached() => return,
+                _ if self.page().is_task_solved() => return,
                 Input::MenuItem(label) if !self.has_menu_item(label) => {
                     self.send(Input::Key(key("esc").unwrap()))
                 }
@@ -138,7 +138,7 @@ impl Player {
 
     /// Waits for the verdict on the last move, and checks the screen.
     pub fn look(&mut self) {
-        while self.page().awaits_action() && wake_in(self.page()).is_some() {
+        while self.page().awaits_action() && time_to_next_tick(self.page()).is_some() {
             update::tick(&mut self.state, Duration::ZERO);
         }
         self.has_moved |= self.page().has_acted();
@@ -160,11 +160,13 @@ impl Player {
             hints::follow(self);
         }
 
-        if self.page().is_reached() {
+        if self.page().is_task_solved() {
             self.outcome.is_won = true;
             let runner = &self.page().runner;
-            let has_credit =
-                runner.record().others.contains_key(&format!("exercise-{}", runner.task().id.get_ref()));
+            let has_credit = runner
+                .progress_record()
+                .other_keys
+                .contains_key(&format!("exercise-{}", runner.task().id.get_ref()));
             self.require(Rule::ComputedHint, has_credit, "the win earns no credit");
             self.read_on();
         }
@@ -181,7 +183,7 @@ impl Player {
 
     fn win_from_before_blamed_move(&mut self) {
         self.outcome.has_lost = true;
-        if self.page().runner.has_hint() {
+        if self.page().runner.has_unshown_hint() {
             self.press("H");
         }
         let lost_run = self.moves();
@@ -194,7 +196,7 @@ impl Player {
         }
 
         hints::follow(self);
-        self.require(Rule::Blame, self.page().is_reached(), "no win from before the blamed move");
+        self.require(Rule::Blame, self.page().is_task_solved(), "no win from before the blamed move");
 
         let mut solution = self.page().runner.task().commands().map(|command| command.command.to_string());
         let offers_only_deliveries = solution.all(|line| line.starts_with("deliver") || line == "settle");
@@ -212,7 +214,7 @@ impl Player {
     }
 
     pub fn undo_missed_goal(&mut self) {
-        if self.stage() == Some(Stage::Missed) {
+        if self.stage() == Some(MissionStage::GoalMissed) {
             self.outcome.has_lost = true;
             self.press("H");
             self.require(
@@ -222,7 +224,11 @@ impl Player {
             );
 
             self.press("u");
-            self.require(Rule::Blame, self.stage() != Some(Stage::Missed), "the goal is still missed");
+            self.require(
+                Rule::Blame,
+                self.stage() != Some(MissionStage::GoalMissed),
+                "the goal is still missed",
+            );
             let has_way = mission_ways::reach_goal(self.replayed(), mission_ways::MAX_ATTEMPTS);
             self.require(Rule::Blame, has_way, "the search found no win from before the blamed move");
         }
@@ -248,22 +254,23 @@ impl Player {
     pub fn read_on(&mut self) {
         let task = self.page().runner.position().task;
         let mut seen = self.page().runner.facts();
-        while !self.page().is_last() && self.page().runner.position().task == task {
+        while !self.page().is_last_page() && self.page().runner.position().task == task {
             seen = self.page().runner.facts();
             self.press("pgdn");
         }
-        while !self.page().is_last() && self.page().cached_layout.as_ref().unwrap().layout.diagrams.is_empty()
+        while !self.page().is_last_page()
+            && self.page().cached_layout.as_ref().unwrap().layout.diagrams.is_empty()
         {
             self.press("pgdn");
         }
 
         let page = self.page();
-        let solution = page.runner.playthrough().played_tasks[task].end();
-        let path = page.runner.playthrough().run.history().path(page.runner.checkpoint().moment);
-        let continues = !page.is_last() && path.contains(&solution.moment);
+        let solution = page.runner.playthrough().played_tasks[task].end_state();
+        let path = page.runner.playthrough().run.history().path(page.runner.played_state().moment);
+        let continues = !page.is_last_page() && path.contains(&solution.moment);
         let nodes = |facts| -> Vec<_> {
-            let cards = Diagram::of(facts, &page.show).cards.into_iter();
-            cards.map(|card| (card.role_key(), card.lines, card.row)).collect()
+            let cards = Diagram::of(facts, &page.visibility).cards.into_iter();
+            cards.map(|card| (card.role_key(), card.lines, card.table_row)).collect()
         };
 
         let is_due = continues && nodes(&seen) != nodes(&solution.facts);

@@ -16,7 +16,7 @@ use synod::i18n::Language;
 use synod::model::{Event, Facts};
 use synod::teaching::lesson::Lesson;
 use synod::tui::lab::Notice;
-use synod::tui::lab::mission::Stage;
+use synod::tui::lab::mission::MissionStage;
 use synod::tui::lesson::update;
 
 /// The most presses of `H` that a win may take. An offer may be for a single message.
@@ -37,7 +37,7 @@ fn events(app: &App) -> Vec<Event> {
 }
 
 fn can_any_arrive(app: &App) -> bool {
-    lab(app).run.facts().messages.iter().any(|flight| lab(app).run.arrives(flight))
+    lab(app).run.facts().messages.iter().any(|flight| lab(app).run.will_arrive(flight))
 }
 
 /// Presses the keys that the offer on the screen names.
@@ -56,7 +56,10 @@ fn press_named_keys(app: &mut App, seen: &str, patience: Patience) {
     } else if says("mission.offer-arrivals") {
         for _ in 0..MAX_PHASES {
             press_without_frames(app, "→");
-            if patience == Patience::OnePhase || !can_any_arrive(app) || stage(app) != Stage::Open {
+            if patience == Patience::OnePhase
+                || !can_any_arrive(app)
+                || stage(app) != MissionStage::InProgress
+            {
                 break;
             }
         }
@@ -110,8 +113,8 @@ pub(super) fn follow_by_hand(app: &mut App, patience: Patience, place: &str) -> 
         if is_solved(app) {
             return moves;
         }
-        let goal = lab(app).run.mode.mission().unwrap().line.clone();
-        let must_go_back = stage(app) != Stage::Open;
+        let goal = lab(app).run.mode.mission().unwrap().goal_text.clone();
+        let must_go_back = stage(app) != MissionStage::InProgress;
         let Some(offer) = ask(app) else {
             assert!(matches!(lab(app).notice, Some(Notice::GoalHint(_))), "{place}\n{}", screen(app, NORMAL));
             assert!(!offered_goals.contains(&goal), "{place}: a written hint after an offer");
@@ -134,8 +137,11 @@ pub(super) fn follow_by_hand(app: &mut App, patience: Patience, place: &str) -> 
         let made = events(app).split_off(before.step as usize);
         let is_named = made.iter().all(|event| names_move(app, &seen, event, &before));
         assert!(is_named && !made.is_empty(), "{place}: the keys made {made:?}\n{seen}");
-        let has_new_ending = endings(app) > endings_before && stage(app) != Stage::Missed;
-        assert!(stage(app) == Stage::Open || has_new_ending, "{place}: a new miss after\n{seen}");
+        let has_new_ending = endings(app) > endings_before && stage(app) != MissionStage::GoalMissed;
+        assert!(
+            stage(app) == MissionStage::InProgress || has_new_ending,
+            "{place}: a new miss after\n{seen}"
+        );
         moves.extend(made);
     }
     panic!("{place}: no win\n{}", screen(app, NORMAL));
@@ -170,7 +176,7 @@ fn win_from_stray_position(task: &str, seed: u64) {
             press_without_frames(&mut app, "L");
         }
 
-        if stage(&app) == Stage::Missed && random.below(2) == 0 {
+        if stage(&app) == MissionStage::GoalMissed && random.below(2) == 0 {
             keys += ", and u";
             press_without_frames(&mut app, "u");
         }

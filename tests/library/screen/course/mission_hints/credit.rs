@@ -172,13 +172,13 @@ fn the_warning_about_unsaved_progress_hides_no_hint_and_no_win() {
     };
 
     let mut mission = open("one-down", Language::En);
-    mission.store = Some(Progress::open(Some(&file.path().join("state"))).0);
+    mission.progress_store = Some(Progress::open(Some(&file.path().join("state"))).0);
     assert_shows_both(&mut mission, "H", "Any of the three");
     assert_shows_both(&mut mission, &format!("3 k {REST}"), "Solved!");
 
-    let cable = synod::teaching::lesson::lesson("one-decides").unwrap().task("cable").unwrap();
+    let cable = synod::teaching::lesson::lesson("one-decides").unwrap().task_index("cable").unwrap();
     let mut exercise =
         App(crate::screen::course::lesson::lesson_after("one-decides", cable, "", Language::En));
-    exercise.store = mission.store.take();
+    exercise.progress_store = mission.progress_store.take();
     assert_shows_both(&mut exercise, "3 x t", "Solved!");
 }

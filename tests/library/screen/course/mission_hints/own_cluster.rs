@@ -49,7 +49,7 @@ fn an_offer_does_not_repeat_a_value_that_a_log_holds() {
     for language in Language::all() {
         let mut app = open("lose-a-write", language);
         press_without_frames(&mut app, "c enter → → 3 k c enter → → r t →*4");
-        assert_eq!(lab(&app).run.next_value(), "balance+=10");
+        assert_eq!(lab(&app).run.next_unused_value(), "balance+=10");
 
         // The solution's next value is +20, which n1 and n2 hold.
         let moves = follow_by_hand(&mut app, Patience::UntilAllArrive, "lose-a-write");
@@ -89,7 +89,11 @@ fn the_keys_of_the_duels_hint_work_after_a_rewind() {
         let mut app = open("duel", language);
         assert_shows(&mut app, "→*4 u H R H", beginning);
         press(&mut app, "3 c enter → →");
-        assert!(app.screens.lesson().unwrap().runner.conditions()[0].1, "{}", screen(&mut app, NORMAL));
+        assert!(
+            app.screens.lesson().unwrap().runner.conditions_with_status()[0].1,
+            "{}",
+            screen(&mut app, NORMAL)
+        );
     }
 }
 
@@ -100,7 +104,8 @@ fn a_written_hint_selects_a_node_only_in_a_sentence_that_plain_text_leaves_out()
         for (language, verb) in [(Language::En, "select "), (Language::Zh, "选中")] {
             let app = open(task, language);
             for block in app.screens.lesson().unwrap().runner.every_hint().into_iter().flatten() {
-                let spans = block.spans.iter().map(|span| if span.style.key { "⌨" } else { &span.text });
+                let spans =
+                    block.spans.iter().map(|span| if span.style.is_key_name { "⌨" } else { &span.text });
                 let hint = spans.collect::<String>().to_lowercase();
 
                 let mut sentences = hint.split(['.', '。']);

@@ -8,18 +8,25 @@ use crate::screen::course::missions::{is_solved, solutions};
 use crate::screen::driver::{parse, press, press_without_frames, send};
 use crate::screen::harness::{App, lab, screen_prose};
 use synod::teaching::lesson::library::library;
-use synod::tui::app::reload::ReloadNote;
+use synod::tui::app::reload::SavedTabState;
 use synod::tui::app::screen_reader::screen_reader_lines;
 use synod::tui::app::{State, address};
 
 fn reload(closed: &State, opened: &mut State) {
-    let note = serde_json::to_string(&ReloadNote::of(closed, true)).unwrap();
-    serde_json::from_str::<ReloadNote>(&note).unwrap().restore(opened);
+    let note = serde_json::to_string(&SavedTabState::of(closed, true)).unwrap();
+    serde_json::from_str::<SavedTabState>(&note).unwrap().restore(opened);
 }
 
 fn position(app: &App) -> String {
-    let goals: Vec<bool> =
-        app.screens.lesson().unwrap().runner.conditions().iter().map(|(_, is_met)| *is_met).collect();
+    let goals: Vec<bool> = app
+        .screens
+        .lesson()
+        .unwrap()
+        .runner
+        .conditions_with_status()
+        .iter()
+        .map(|(_, is_met)| *is_met)
+        .collect();
     let facts = lab(app).run.facts();
     format!("step {}, {goals:?}, {:?}, {:?}", facts.step, stage(app), facts.nodes)
 }
@@ -66,7 +73,7 @@ fn a_played_move_still_counts_after_a_reload() {
 fn a_reload_keeps_the_moves_of_an_exercise() {
     let folder = tempfile::tempdir().unwrap();
     let moves = |state: &State| {
-        state.screens.lesson().unwrap().runner.learner_run().map(|turn| turn.attempt.events())
+        state.screens.lesson().unwrap().runner.learner_run().map(|turn| turn.attempt.event_count())
     };
     let mut closed = home(&folder);
     address::open(&mut closed, "one-server");
@@ -83,7 +90,7 @@ fn a_reload_keeps_the_moves_of_an_exercise() {
 /// Reloads on every page of a lesson, on the way to its end and back, while another tab has finished it.
 fn reload_on_every_page(id: &str) {
     let folder = tempfile::tempdir().unwrap();
-    let is_last = |state: &State| state.screens.lesson().unwrap().is_last();
+    let is_last = |state: &State| state.screens.lesson().unwrap().is_last_page();
     let mut tab = home(&folder);
     address::open(&mut tab, id);
 
@@ -102,7 +109,7 @@ fn reload_on_every_page(id: &str) {
             let runner = &state.screens.lesson().unwrap().runner;
             // While the lab is open, it has the learner's run.
             let step = state.screens.lab().map_or_else(|| runner.facts().step, |lab| lab.run.facts().step);
-            (runner.position(), runner.chosen(), state.screens.lab().is_some(), step)
+            (runner.position(), runner.chosen_option(), state.screens.lab().is_some(), step)
         });
         assert_eq!(after, before, "{id}");
         is_last(&tab)

@@ -31,7 +31,7 @@ fn lesson_counts(homework: &Homework, notebook: &Notebook) -> Counts {
         "solved": usize::from(notebook.has_solved_mission),
         "missions": 1,
         "exercises_solved": notebook.exercises.len(),
-        "exercises": count_tasks(homework, TaskKind::Act) - 1,
+        "exercises": count_tasks(homework, TaskKind::Exercise) - 1,
         "hints": notebook.hints.values().sum::<usize>(),
     }))
 }

@@ -67,7 +67,7 @@ fn first_answer(first: &Value, second: &Value) -> Value {
 
 /// The record that merging must give. It fails on a key that has no rule here, so that no new field is forgotten.
 fn expected(homework: &Homework, first: &Table, second: &Table, actual: &Table) -> Table {
-    let position = |task: &Value| homework.lesson.task(task.as_str().unwrap()).unwrap_or(usize::MAX);
+    let position = |task: &Value| homework.lesson.task_index(task.as_str().unwrap()).unwrap_or(usize::MAX);
     let mut record = merge_tables(first, second, |key, one, other| match key.split('-').next().unwrap() {
         "task" => largest_by([one, other], position),
         "finished" | "known" | "solved" | "exercise" => largest_by([one, other], Value::as_bool),
@@ -111,7 +111,7 @@ fn resumed_goals(progress: &Progress, homework: &Homework) -> usize {
     let mut runner = Runner::new(homework.lesson.clone(), Language::En).unwrap();
     runner.resume(&progress.lessons[&homework.lesson.record_name()]);
     runner.go_to(homework.mission_index());
-    runner.conditions().iter().filter(|(_, is_reached)| *is_reached).count()
+    runner.conditions_with_status().iter().filter(|(_, is_reached)| *is_reached).count()
 }
 
 /// Checks the merge of two profiles in both orders, and returns the keys that both had.

@@ -75,12 +75,12 @@ impl<'a> Picture<'a> {
 
     /// The rows below the cards, as wide as the picture is drawn. They are empty unless the lab shows its lanes.
     pub fn lanes(&self) -> Rect {
-        let LabLayout { map, panel, .. } = self.layout;
+        let LabLayout { map, side_pane, .. } = self.layout;
         let Some(card) = self.cards.first().filter(|_| !map.is_empty() && !self.is_ring()) else {
             return Rect::ZERO;
         };
         let padding = map.x;
-        let right = if panel.is_empty() { map.right() } else { panel.x.saturating_sub(padding) };
+        let right = if side_pane.is_empty() { map.right() } else { side_pane.x.saturating_sub(padding) };
         Rect::new(
             map.x,
             card.bottom(),

@@ -57,7 +57,7 @@ fn grid<'a>(picture: &Picture<'a>) -> &'a Grid {
 /// The row of the table's headings and the rows below it, if it has columns for the entries or ballots.
 fn table_rows(picture: &Picture<'_>) -> Option<(String, Vec<Rect>)> {
     let layout = &picture.layout;
-    if layout.logs.is_empty() || layout.logs.intersects(layout.panel) {
+    if layout.logs.is_empty() || layout.logs.intersects(layout.side_pane) {
         return None;
     }
     let mut rows = Rect { height: layout.logs.bottom() - layout.table.y, ..layout.table }.rows();
@@ -125,7 +125,7 @@ fn ballots_name_their_acceptors(picture: &Picture<'_>) -> Verdict {
     let has_bands =
         picture.lab.run.facts().profile.liveness.is_single_decree && table_rows(picture).is_none();
     let is_framed = has_frames(picture.buffer.area) && !logs.is_empty() && logs != picture.layout.table;
-    if !has_bands || !is_framed || picture.lanes().is_empty() || !picture.layout.panel.is_empty() {
+    if !has_bands || !is_framed || picture.lanes().is_empty() || !picture.layout.side_pane.is_empty() {
         return None;
     }
     // Every Paxos run of the sweep has at least three acceptors.
@@ -149,22 +149,26 @@ fn open_menu<'a>(picture: &Picture<'a>) -> Option<&'a Menu> {
 
 /// The rows of the items of a menu or a list that can be clicked.
 fn item_areas(picture: &Picture<'_>) -> Vec<Rect> {
-    let regions = picture.app.hit_map.regions.iter();
-    let items =
-        regions.filter(|(_, click)| matches!(click, Some(UiCommand::Choose(_) | UiCommand::SelectIndex(_))));
-    items.map(|(area, _)| to_rect(*area)).filter(|area| area.intersects(picture.layout.window)).collect()
+    let regions = picture.app.hit_map.click_regions.iter();
+    let items = regions
+        .filter(|(_, click)| matches!(click, Some(UiCommand::OpenIndex(_) | UiCommand::SelectIndex(_))));
+    items
+        .map(|(area, _)| to_rect(*area))
+        .filter(|area| area.intersects(picture.layout.overlay_window))
+        .collect()
 }
 
 /// Whether the window's lower edge counts hidden items.
 fn says_it_is_cut(picture: &Picture<'_>) -> bool {
-    let window = picture.layout.window;
+    let window = picture.layout.overlay_window;
     let start_of_edge = picture.text(Rect::new(window.x, window.bottom() - 1, 4, 1));
     start_of_edge.contains(['↑', '↓'])
 }
 
 fn window_has_frame(picture: &Picture<'_>) -> Verdict {
     let is_prompt = matches!(picture.app.screens.overlay()?, Overlay::Prompt(_));
-    (!is_prompt || !item_areas(picture).is_empty()).then(|| has_corners(picture, picture.layout.window))
+    (!is_prompt || !item_areas(picture).is_empty())
+        .then(|| has_corners(picture, picture.layout.overlay_window))
 }
 
 /// The regions that have a frame on a large screen, as far as they are not behind a pane.
@@ -172,19 +176,24 @@ fn framed_regions(picture: &Picture<'_>) -> Vec<Rect> {
     let it = &picture.layout;
     let logs = if it.table.y > it.logs.y { it.logs } else { Rect::ZERO };
     let mut regions = vec![it.cluster, it.sequence, it.inspector, it.algorithm, logs];
-    for region in regions.iter_mut().filter(|region| !it.panel.is_empty() && region.intersects(it.panel)) {
-        region.width = it.panel.x.saturating_sub(region.x);
+    for region in
+        regions.iter_mut().filter(|region| !it.side_pane.is_empty() && region.intersects(it.side_pane))
+    {
+        region.width = it.side_pane.x.saturating_sub(region.x);
     }
-    regions.push(it.panel);
+    regions.push(it.side_pane);
     regions.retain(|region| !region.is_empty());
     regions
 }
 
 fn window_covers_nothing_in_part(picture: &Picture<'_>) -> Verdict {
     let it = &picture.layout;
-    let others = [it.status, it.tracker, it.comparison, it.logs, it.timeline, it.violation, it.explanation];
+    let others =
+        [it.status_line, it.round_tracker, it.comparison, it.logs, it.timeline, it.violation, it.explanation];
     let parts = framed_regions(picture).into_iter().chain(others).chain(picture.cards.iter().copied());
-    each(parts.filter(|part| !part.is_empty() && !it.window.is_empty()), |part| !part.intersects(it.window))
+    each(parts.filter(|part| !part.is_empty() && !it.overlay_window.is_empty()), |part| {
+        !part.intersects(it.overlay_window)
+    })
 }
 
 fn results_have_a_body(picture: &Picture<'_>) -> Verdict {
@@ -197,22 +206,23 @@ fn results_have_a_body(picture: &Picture<'_>) -> Verdict {
 fn menu_has_its_rows(picture: &Picture<'_>) -> Verdict {
     let menu = open_menu(picture)?;
     let is_cut = item_areas(picture).len() < menu.visible_items().len();
-    let has_all_rows = picture.layout.window.height == picture.buffer.area.height - 1;
-    Some(is_cut == says_it_is_cut(picture) && (!is_cut || has_all_rows || menu.input.is_some()))
+    let has_all_rows = picture.layout.overlay_window.height == picture.buffer.area.height - 1;
+    Some(is_cut == says_it_is_cut(picture) && (!is_cut || has_all_rows || menu.filter_input.is_some()))
 }
 
 fn filtered_list_is_in_place(picture: &Picture<'_>) -> Verdict {
     let is_filtered = match picture.app.screens.overlay()? {
-        Overlay::Menu(menu) => menu.input.is_some(),
+        Overlay::Menu(menu) => menu.filter_input.is_some(),
         Overlay::Prompt(_) => !item_areas(picture).is_empty(),
         Overlay::Links(_) | Overlay::Form(_) => false,
     };
-    let (_, input_row) = picture.app.hit_map.cursor.filter(|_| is_filtered)?;
+    let (_, input_row) = picture.app.hit_map.text_cursor.filter(|_| is_filtered)?;
 
-    let window = picture.layout.window;
+    let window = picture.layout.overlay_window;
     let adjoins_input = input_row == window.y || input_row == window.bottom();
     let cx = Context { theme: picture.app.theme, catalog: picture.catalog, lab: picture.lab };
-    let is_behind_pane = LabLayout::of_lab(picture.buffer.area, cx).panel.width == picture.buffer.area.width;
+    let is_behind_pane =
+        LabLayout::of_lab(picture.buffer.area, cx).side_pane.width == picture.buffer.area.width;
     let shows_cards = !picture.cards.is_empty() || is_behind_pane;
     // A wrapped item is shown whole or not at all, so it may leave a row or two empty.
     let item_rows: u16 = item_areas(picture).iter().map(|item| item.height).sum();
@@ -232,7 +242,7 @@ fn labels_adjoin_their_arrows(picture: &Picture<'_>) -> Verdict {
     let is_message = |click: &Option<UiCommand>| {
         matches!(click, Some(UiCommand::LabCommand(LabCommand::Select(_, Some(Target::Message(_))))))
     };
-    let messages = picture.app.hit_map.regions.iter().filter(|(_, click)| is_message(click));
+    let messages = picture.app.hit_map.click_regions.iter().filter(|(_, click)| is_message(click));
 
     each(messages, |(area, _)| {
         // What is right of the cards stands in the column of labels, or among the results.
@@ -258,7 +268,8 @@ fn trail_keeps_its_room(picture: &Picture<'_>) -> Verdict {
     // A short picture shows a standing wall rather than the rows from before it.
     let newest_first = picture.lab.run.cache().trail.rows.iter().rev();
     let hides_earlier_rows = is_cut(picture.app) && lanes.height <= 12;
-    let wanted = newest_first.take_while(|row| !hides_earlier_rows || row.groups.len() > 1).take(3).count();
+    let wanted =
+        newest_first.take_while(|row| !hides_earlier_rows || row.partition_groups.len() > 1).take(3).count();
     Some(has_heading && picture.trail_rows() >= wanted)
 }
 
@@ -269,13 +280,15 @@ fn frames_are_whole(picture: &Picture<'_>) -> Verdict {
 
 fn neighbors_line_up(picture: &Picture<'_>) -> Verdict {
     let it = &picture.layout;
-    if it.panel.is_empty() || it.panel.x == 0 || it.cluster.is_empty() {
+    if it.side_pane.is_empty() || it.side_pane.x == 0 || it.cluster.is_empty() {
         return None;
     }
     if has_frames(picture.buffer.area) {
-        return Some(it.panel.y == it.cluster.y);
+        return Some(it.side_pane.y == it.cluster.y);
     }
-    each(it.panel.inner(Margin::new(0, 1)).rows(), |row| picture.buffer[row.as_position()].symbol() == "│")
+    each(it.side_pane.inner(Margin::new(0, 1)).rows(), |row| {
+        picture.buffer[row.as_position()].symbol() == "│"
+    })
 }
 
 fn cards_stay_in_their_row(picture: &Picture<'_>) -> Verdict {

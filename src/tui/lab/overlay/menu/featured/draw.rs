@@ -7,7 +7,7 @@ use crate::tui::action::{LabCommand, UiCommand};
 use crate::tui::lab::context::Context;
 use crate::tui::lab::overlay::menu::{Menu, MenuItem};
 use crate::tui::widgets::list::List;
-use crate::tui::widgets::paint::{Painter, below, cut_top};
+use crate::tui::widgets::paint::{Painter, below, split_off_top};
 use crate::util::text_layout::{cut, width, wrap};
 use ratatui::layout::Rect;
 
@@ -72,7 +72,8 @@ impl Menu {
         let list_columns = (beside >= MIN_CODE_COLUMNS).then(|| list.width());
         let text_columns = if list_columns.is_some() { beside } else { columns };
 
-        let mut parts = Parts { list: list.rows(columns) as u16, code: 0, description: 0, list_columns };
+        let mut parts =
+            Parts { list: list.needed_rows(columns) as u16, code: 0, description: 0, list_columns };
         for item in &self.items {
             let code = excerpt_of(item, cx).map_or(0, |excerpt| excerpt.height());
             parts.code = parts.code.max(code);
@@ -91,8 +92,8 @@ impl Menu {
             let tab = format!(" {} ", cx.catalog.format(&protocol_name(entry)));
             let end = painter.put(edge, (x, edge.y), &tab, style);
 
-            let command = UiCommand::LabCommand(LabCommand::BreakRuleOf(name));
-            painter.click(Rect::new(x, edge.y, end - x, 1), Some(command));
+            let command = UiCommand::LabCommand(LabCommand::OpenBugMenuOf(name));
+            painter.register_click(Rect::new(x, edge.y, end - x, 1), Some(command));
             x = end;
         }
     }
@@ -107,7 +108,7 @@ impl Parts {
         }
 
         let rows = area.height.saturating_sub(MIN_CODE_ROWS + MIN_DESCRIPTION_ROWS).max(MIN_LIST_ROWS);
-        let list = cut_top(&mut area, rows.min(self.list));
+        let list = split_off_top(&mut area, rows.min(self.list));
         let gap = u16::from(area.height > self.code + self.description);
         (list, below(area, gap))
     }
@@ -126,7 +127,7 @@ fn draw_change(painter: &mut Painter<'_>, mut area: Rect, item: &MenuItem, cx: C
 
         // A title alone would say nothing.
         if code > 1 {
-            excerpt.draw(painter, cut_top(&mut area, code), Pseudocode::of(cx.lab.run.facts().profile));
+            excerpt.draw(painter, split_off_top(&mut area, code), Pseudocode::of(cx.lab.run.facts().profile));
             area = below(area, gap);
         }
     }
@@ -145,7 +146,7 @@ fn description_rows(item: &MenuItem, columns: u16, cx: Context<'_>) -> u16 {
 
 /// The changed handler, if the item is a bug.
 fn excerpt_of(item: &MenuItem, cx: Context<'_>) -> Option<Excerpt> {
-    let UiCommand::LabCommand(LabCommand::TryBug(bug, _)) = item.command else { return None };
+    let UiCommand::LabCommand(LabCommand::SetBug { bug, is_injected: _ }) = item.command else { return None };
     Excerpt::of(bug, cx.lab, cx.catalog)
 }
 
@@ -173,7 +174,7 @@ impl Excerpt {
         for ((edit, text), row) in self.lines[top..].iter().zip(body.rows()) {
             let (style, remark, remark_style) = match edit {
                 Edit::Kept => (theme.text, "", theme.text),
-                Edit::Removed => (theme.alert(), catalog.get("failure.removed"), theme.bad.not_bold()),
+                Edit::Removed => (theme.alert_tag(), catalog.get("failure.removed"), theme.bad.not_bold()),
                 Edit::Added => (theme.warn.bold(), catalog.get("failure.added"), theme.warn),
             };
             let text = format!("{} ", cut(text, usize::from(row.width) - 2, theme.glyphs.more));

@@ -1,9 +1,9 @@
 //! The algorithm pane on a touch screen. A tap opens a handler, lists the changes of a line, or undoes its bug.
 
-use super::entries::{self, Diff, Effect, Entry};
+use super::entries::{self, Diff, Entry, RowActivity};
 use super::legend_items;
 use crate::tui::action::{LabCommand, UiCommand};
-use crate::tui::lab::panes::algorithm::{AlgorithmPane, Listing};
+use crate::tui::lab::panes::algorithm::{AlgorithmPane, CodeListing};
 use crate::tui::lab::panes::drawing::PaneContext;
 use crate::tui::lab::panes::verdicts::{self, VerdictsPane};
 use crate::tui::lab::panes::{CodeRow, Pane, Target};
@@ -16,7 +16,7 @@ pub fn add_to(panel: &mut Panel, pane: &AlgorithmPane, verdicts: &VerdictsPane, 
     panel.add([Item { aside, ..Item::text(Look::Heading, entries::title(&listing, cx)) }]);
 
     add_verdicts(panel, verdicts, cx);
-    panel.add(entries::caveats(cx).into_iter().map(|text| Item::text(Look::Warning, text)));
+    panel.add(entries::bug_caveats(cx).into_iter().map(|text| Item::text(Look::Warning, text)));
 
     for row in listing.rows() {
         add_row(panel, row, &listing, cx);
@@ -25,15 +25,16 @@ pub fn add_to(panel: &mut Panel, pane: &AlgorithmPane, verdicts: &VerdictsPane, 
 }
 
 /// Adds the entries of a row. A tap on any of them selects the row and runs its action.
-fn add_row(panel: &mut Panel, row: CodeRow, listing: &Listing<'_>, cx: PaneContext<'_>) {
+fn add_row(panel: &mut Panel, row: CodeRow, listing: &CodeListing<'_>, cx: PaneContext<'_>) {
     let handlers = &listing.code.handlers;
     let row_name = match row {
         CodeRow::Handler(index) => format!("handler-{}", handlers[index].id),
         CodeRow::Line(id @ (handler, _)) => format!("line-{}-{}", handlers[handler].id, listing.line(id).id),
-        CodeRow::Extensions => "extensions".into(),
+        CodeRow::ExtensionsToggle => "extensions".into(),
     };
-    let select = LabCommand::Select(Pane::Algorithm, Some(Target::Code(row)));
-    let commands = listing.action(row).ok().map(|(_, action)| [select, action].map(UiCommand::LabCommand));
+    let select = LabCommand::Select(Pane::Algorithm, Some(Target::CodeRow(row)));
+    let commands =
+        listing.enter_action(row).ok().map(|(_, action)| [select, action].map(UiCommand::LabCommand));
     let selected = listing.selected() == Some(row);
 
     for (index, entry) in entries::of(row, listing, cx).iter().enumerate() {
@@ -56,8 +57,11 @@ pub fn add_verdicts(panel: &mut Panel, verdicts: &VerdictsPane, cx: PaneContext<
         panel.add([Item::text(look, text)]);
     }
 
-    let commands = [UiCommand::LabCommand(LabCommand::Watch)];
-    panel.add(verdicts::view::watch_label(verdicts, cx).map(|label| Item::button("watch", &label, commands)));
+    let commands = [UiCommand::LabCommand(LabCommand::AdvanceBugStory)];
+    panel.add(
+        verdicts::view::play_failing_run_label(verdicts, cx)
+            .map(|label| Item::button("watch", &label, commands)),
+    );
 }
 
 /// A button if a tap does something, and otherwise a text.
@@ -67,16 +71,17 @@ fn item(name: String, entry: &Entry, commands: Option<[UiCommand; 2]>) -> Item {
         Diff::Removed => format!("− {}", entry.text),
         Diff::Added => format!("+ {}", entry.text),
     };
-    let mark = match entry.effect {
-        Effect::Idle => "",
-        Effect::Ran => "✓",
-        Effect::BugActed => "✗",
+    let mark = match entry.activity {
+        RowActivity::NotRun => "",
+        RowActivity::Ran => "✓",
+        RowActivity::BugActed => "✗",
     };
-    let aside = if entry.is_changeable { format!("{} ±", entry.aside) } else { entry.aside.clone() };
+    let aside =
+        if entry.has_injectable_bug { format!("{} ±", entry.right_text) } else { entry.right_text.clone() };
 
     let item = match commands {
         Some(commands) => Item::choice(name, &text, commands),
-        None => Item::text(if entry.effect == Effect::Ran { Look::Strong } else { Look::Plain }, text),
+        None => Item::text(if entry.activity == RowActivity::Ran { Look::Strong } else { Look::Plain }, text),
     };
-    Item { mark, aside, indent: entry.depth, ..item }
+    Item { mark, aside, indent: entry.indent_level, ..item }
 }

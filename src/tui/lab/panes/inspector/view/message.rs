@@ -1,7 +1,7 @@
 //! A message in the inspector: a table of its fields, and below it the prediction.
 
 use super::{GAP, cell, hanging};
-use crate::explain::inspect::{FieldRow, Mark, MessageReport, Prediction, ValueWriter};
+use crate::explain::inspect::{CheckResult, DeliveryPrediction, FieldRow, MessageReport, ValueWriter};
 use crate::i18n::MessageCatalog;
 use crate::tui::theme::Theme;
 use crate::tui::widgets::paint::{TextRows, widest};
@@ -15,23 +15,24 @@ const MAX_VALUE_WIDTH: usize = 12;
 const MARK_WIDTH: usize = 2;
 
 /// The texts of one field. Those of a missing comparison are empty.
-pub(super) struct Cells {
+pub(super) struct FieldCells {
     pub name: String,
     pub value: String,
-    pub own: String,
-    pub mark: Mark,
+    pub receiver_value: String,
+    pub check_result: CheckResult,
     pub relation: String,
 }
 
-impl Cells {
-    pub fn of(field: &FieldRow, writer: ValueWriter<'_>) -> Cells {
+impl FieldCells {
+    pub fn of(field: &FieldRow, writer: ValueWriter<'_>) -> FieldCells {
         let comparison = field.comparison.as_ref();
         let result = comparison.and_then(|comparison| comparison.result.as_ref());
-        Cells {
+        FieldCells {
             name: field.name.clone(),
             value: writer.value(&field.value),
-            own: comparison.map_or_default(|comparison| writer.variable(&comparison.own)),
-            mark: result.map_or(Mark::Neutral, |(mark, _)| *mark),
+            receiver_value: comparison
+                .map_or_default(|comparison| writer.variable(&comparison.receiver_variable)),
+            check_result: result.map_or(CheckResult::NotACheck, |(mark, _)| *mark),
             relation: result.map_or_default(|(_, relation)| writer.catalog.format(relation)),
         }
     }
@@ -47,15 +48,16 @@ struct Widths {
 }
 
 impl Widths {
-    fn of(rows: &[Cells], heading: &str, columns: usize) -> Widths {
+    fn of(rows: &[FieldCells], heading: &str, columns: usize) -> Widths {
         let name = widest(rows.iter().map(|row| &row.name)) + GAP;
 
-        let aligned = rows.iter().filter(|row| !row.own.is_empty() && width(&row.value) <= MAX_VALUE_WIDTH);
+        let aligned =
+            rows.iter().filter(|row| !row.receiver_value.is_empty() && width(&row.value) <= MAX_VALUE_WIDTH);
         let below_heading = width(heading).saturating_sub(name);
         let value = widest(aligned.map(|row| &row.value)).max(below_heading) + GAP;
 
         let checked = rows.iter().filter(|row| !row.relation.is_empty());
-        let own = widest(checked.map(|row| &row.own)) + GAP;
+        let own = widest(checked.map(|row| &row.receiver_value)) + GAP;
         Widths { name, value, own, relation: columns.saturating_sub(name + value + own + MARK_WIDTH) }
     }
 }
@@ -69,12 +71,12 @@ pub(super) fn lines(
     theme: Theme,
 ) -> Vec<Line<'static>> {
     let catalog = writer.catalog;
-    let rows: Vec<Cells> = report.fields.iter().map(|field| Cells::of(field, writer)).collect();
+    let rows: Vec<FieldCells> = report.fields.iter().map(|field| FieldCells::of(field, writer)).collect();
     let says = catalog.get("inspect.message-says");
     let widths = Widths::of(&rows, says, columns);
 
     let mut lines = Vec::new();
-    if rows.iter().any(|row| !row.own.is_empty()) {
+    if rows.iter().any(|row| !row.receiver_value.is_empty()) {
         let has = catalog.fill("inspect.receiver-has", &[("node", report.message.to().into())]);
         lines.push(Line::styled(cell(says, widths.name + widths.value) + &has, theme.dim));
     }
@@ -91,34 +93,34 @@ pub(super) fn lines(
     lines
 }
 
-fn field_lines(row: &Cells, widths: &Widths, columns: usize, theme: Theme) -> Vec<Line<'static>> {
-    let (symbol, style) = match row.mark {
-        Mark::Passes => (theme.glyphs.yes, theme.good()),
-        Mark::Fails => (theme.glyphs.no, theme.bad),
-        Mark::Neutral => (" ", theme.dim),
+fn field_lines(row: &FieldCells, widths: &Widths, columns: usize, theme: Theme) -> Vec<Line<'static>> {
+    let (symbol, style) = match row.check_result {
+        CheckResult::Passes => (theme.glyphs.yes, theme.good()),
+        CheckResult::Fails => (theme.glyphs.no, theme.bad),
+        CheckResult::NotACheck => (" ", theme.dim),
     };
     let relation = (format!("{symbol} {}", row.relation), style.not_bold());
-    let value_style = if row.mark == Mark::Fails { theme.bad } else { theme.strong };
+    let value_style = if row.check_result == CheckResult::Fails { theme.bad } else { theme.strong };
 
     let is_fitting = width(&row.relation) <= widths.relation;
     let mut spans = vec![(cell(&row.value, widths.value), value_style)];
     if is_fitting && !row.relation.is_empty() {
-        spans.extend([(cell(&row.own, widths.own), theme.text), relation.clone()]);
-    } else if row.mark == Mark::Passes {
-        spans.extend([(row.own.clone(), theme.text), (format!(" {symbol}"), style)]);
+        spans.extend([(cell(&row.receiver_value, widths.own), theme.text), relation.clone()]);
+    } else if row.check_result == CheckResult::Passes {
+        spans.extend([(row.receiver_value.clone(), theme.text), (format!(" {symbol}"), style)]);
     } else {
-        spans.push((row.own.clone(), theme.text));
+        spans.push((row.receiver_value.clone(), theme.text));
     }
 
     let mut lines = hanging(Span::styled(cell(&row.name, widths.name), theme.text), &spans, columns);
-    if row.mark == Mark::Fails && !is_fitting {
+    if row.check_result == CheckResult::Fails && !is_fitting {
         lines.extend(hanging(Span::raw(" ".repeat(GAP)), &[relation], columns));
     }
     lines
 }
 
 fn prediction_spans(
-    prediction: &Prediction,
+    prediction: &DeliveryPrediction,
     max_details: usize,
     catalog: &MessageCatalog,
     theme: Theme,
@@ -130,6 +132,6 @@ fn prediction_spans(
     let paragraph = catalog.join_sentences(std::iter::once(headline.clone()).chain(details));
     let rest = paragraph.strip_prefix(&headline).unwrap_or_default().into();
 
-    let style = if prediction.is_faulty() { theme.bad } else { theme.strong };
+    let style = if prediction.breaks_rule_or_guarantee() { theme.bad } else { theme.strong };
     [(headline, style), (rest, theme.text)]
 }

@@ -52,7 +52,8 @@ impl Group {
 
     pub fn memory(report: &NodeReport, writer: ValueWriter<'_>) -> Group {
         let condition = if report.is_up { Condition::Intact } else { Condition::Lost };
-        let unsaved = report.unsaved.iter().map(|variable| Row::of(variable, Condition::Unsaved, writer));
+        let unsaved =
+            report.not_persisted.iter().map(|variable| Row::of(variable, Condition::Unsaved, writer));
         let volatile = report.in_memory.iter().map(|variable| Row::of(variable, condition, writer));
         let rows: Vec<Row> = unsaved.chain(volatile).collect();
 

@@ -1,9 +1,9 @@
 //! The inspector without cells: as lines for a screen reader or an exercise, and as items for a touch screen.
 
-use super::message::Cells;
+use super::message::FieldCells;
 use super::node::Group;
 use super::title;
-use crate::explain::inspect::{Inspection, Mark, MessageReport, ValueWriter};
+use crate::explain::inspect::{CheckResult, Inspection, MessageReport, ValueWriter};
 use crate::i18n::MessageCatalog;
 use crate::model::UiText;
 use crate::tui::lab::panes::Target;
@@ -18,12 +18,12 @@ pub fn screen_reader_lines(inspector: &Inspector, cx: PaneContext<'_>) -> Vec<St
 
 /// The title, and a line for each field or group. Only new lines are read out, so each must make sense alone.
 pub(crate) fn lines(inspection: &Inspection, catalog: &MessageCatalog) -> Vec<String> {
-    let writer = ValueWriter::ample(catalog);
+    let writer = ValueWriter::with_default_limit(catalog);
     let mut lines = vec![title(inspection, catalog)];
 
     match inspection {
         Inspection::Message(report) => {
-            let rows = report.fields.iter().map(|field| Cells::of(field, writer));
+            let rows = report.fields.iter().map(|field| FieldCells::of(field, writer));
             lines.extend(rows.map(|row| field_line(row, report, writer)));
             lines.extend(prediction(report, catalog));
         }
@@ -38,7 +38,7 @@ pub(crate) fn lines(inspection: &Inspection, catalog: &MessageCatalog) -> Vec<St
     lines
 }
 
-fn field_line(row: Cells, report: &MessageReport, writer: ValueWriter<'_>) -> String {
+fn field_line(row: FieldCells, report: &MessageReport, writer: ValueWriter<'_>) -> String {
     let own = own_with_relation(&row);
     let field = writer.labeled(row.name, row.value);
     if own.is_empty() {
@@ -51,15 +51,15 @@ fn field_line(row: Cells, report: &MessageReport, writer: ValueWriter<'_>) -> St
 
 /// The title, and an item for each field or variable.
 pub fn touch_items(target: Target, inspector: &Inspector, cx: PaneContext<'_>) -> Vec<Item> {
-    let writer = ValueWriter::ample(cx.catalog);
+    let writer = ValueWriter::with_default_limit(cx.catalog);
     let inspection = inspector.inspection_of(target, cx.run, cx.selection);
     let mut items = vec![Item::text(Look::Heading, title(&inspection, cx.catalog))];
 
     match &*inspection {
         Inspection::Message(report) => {
             for field in &report.fields {
-                let row = Cells::of(field, writer);
-                let look = if row.mark == Mark::Fails { Look::Wrong } else { Look::Plain };
+                let row = FieldCells::of(field, writer);
+                let look = if row.check_result == CheckResult::Fails { Look::Wrong } else { Look::Plain };
                 items.push(Item::text(look, field_line(row, report, writer)));
             }
             items.extend(prediction(report, cx.catalog).map(|text| Item::text(Look::Strong, text)));
@@ -76,13 +76,13 @@ pub fn touch_items(target: Target, inspector: &Inspector, cx: PaneContext<'_>) -
     items
 }
 
-fn own_with_relation(cells: &Cells) -> String {
-    let Cells { own, relation, .. } = cells;
-    match cells.mark {
-        Mark::Passes => format!("{own} {} {relation}", UNICODE.yes),
-        Mark::Fails => format!("{own} {} {relation}", UNICODE.no),
-        Mark::Neutral if relation.is_empty() => own.clone(),
-        Mark::Neutral => format!("{own} ({relation})"),
+fn own_with_relation(cells: &FieldCells) -> String {
+    let FieldCells { receiver_value: own, relation, .. } = cells;
+    match cells.check_result {
+        CheckResult::Passes => format!("{own} {} {relation}", UNICODE.yes),
+        CheckResult::Fails => format!("{own} {} {relation}", UNICODE.no),
+        CheckResult::NotACheck if relation.is_empty() => own.clone(),
+        CheckResult::NotACheck => format!("{own} ({relation})"),
     }
 }
 

@@ -19,11 +19,11 @@ use crate::sim::{Simulation, Step};
 /// A failing run, prepared for a report.
 pub(crate) struct AnnotatedRun {
     /// One scene for each event.
-    pub scenes: Vec<AnnotatedStep>,
+    pub steps: Vec<AnnotatedStep>,
     /// The number of the first step in which the change acts.
-    pub first_change: Option<u64>,
+    pub first_deviating_step: Option<u64>,
     /// The nodes after the last event.
-    pub nodes: Vec<NodeFacts>,
+    pub final_nodes: Vec<NodeFacts>,
 }
 
 /// One step of a story.
@@ -40,24 +40,27 @@ pub(crate) struct AnnotatedStep {
 #[derive(Default)]
 pub(crate) struct Difference {
     /// What only the server does.
-    pub added: Vec<Action>,
+    pub extra_actions: Vec<Action>,
     /// What only the unchanged node does.
-    pub omitted: Vec<Action>,
+    pub omitted_actions: Vec<Action>,
 }
 
 impl Difference {
     pub fn is_empty(&self) -> bool {
-        self.added.is_empty() && self.omitted.is_empty()
+        self.extra_actions.is_empty() && self.omitted_actions.is_empty()
     }
 
     /// Whether the steps differ in more than the choices that the protocol leaves open.
     fn is_more_than_choice(&self) -> bool {
-        self.added.iter().chain(&self.omitted).any(|action| action.weight > Weight::Choice)
+        self.extra_actions
+            .iter()
+            .chain(&self.omitted_actions)
+            .any(|action| action.weight > Weight::ImplementationChoice)
     }
 
     fn ignore_choices(&mut self) {
-        self.added.retain(|action| action.weight > Weight::Choice);
-        self.omitted.retain(|action| action.weight > Weight::Choice);
+        self.extra_actions.retain(|action| action.weight > Weight::ImplementationChoice);
+        self.omitted_actions.retain(|action| action.weight > Weight::ImplementationChoice);
     }
 }
 
@@ -72,14 +75,14 @@ impl AnnotatedRun {
         drop_harmless_choices(&mut scenes);
 
         // Correct servers keep different records too, so these are shown only if nothing else explains the run.
-        if !finding.is_baseline && !scenes.iter().any(AnnotatedStep::shows_change) {
+        if !finding.fails_without_change && !scenes.iter().any(AnnotatedStep::shows_change) {
             let family = Family::of(sim.profile());
             scenes.iter_mut().for_each(|scene| scene.reveal_records(family));
         }
 
         let first_changed_scene = scenes.iter().find(|scene| scene.shows_change());
-        let first_change = first_changed_scene.map(|scene| scene.step.number);
-        Ok(AnnotatedRun { scenes, first_change, nodes: sim.facts().nodes })
+        let first_deviating_step = first_changed_scene.map(|scene| scene.step.number);
+        Ok(AnnotatedRun { steps: scenes, first_deviating_step, final_nodes: sim.facts().nodes })
     }
 }
 
@@ -133,7 +136,7 @@ impl AnnotatedStep {
     /// the same. Had it run all along, it would have persisted that state.
     fn record_losses(&mut self, family: Family) {
         let losses = actions::of_step(family, &self.step);
-        self.difference.added = losses.clone();
+        self.difference.extra_actions = losses.clone();
         self.difference.ignore_choices();
         self.actions = Some(losses);
     }
@@ -142,15 +145,18 @@ impl AnnotatedStep {
     fn compare(&mut self, family: Family, unchanged: &Step) {
         let mut actual = actions::of_step(family, &self.step);
         let expected = actions::of_step(family, unchanged);
-        self.difference =
-            Difference { added: without(&actual, &expected), omitted: without(&expected, &actual) };
+        self.difference = Difference {
+            extra_actions: without(&actual, &expected),
+            omitted_actions: without(&expected, &actual),
+        };
 
         // Actions do not mention every field of a message.
         if self.difference.is_empty()
             && let Some(field) = actions::first_differing_field(&self.step, unchanged)
         {
             actual.push(field.actual.clone());
-            self.difference = Difference { added: vec![field.actual], omitted: vec![field.expected] };
+            self.difference =
+                Difference { extra_actions: vec![field.actual], omitted_actions: vec![field.expected] };
         }
 
         if self.difference.is_empty() {
@@ -172,7 +178,8 @@ impl AnnotatedStep {
         actual.push(field.actual.clone());
 
         self.actions = Some(actual);
-        self.difference = Difference { added: vec![field.actual], omitted: vec![field.expected] };
+        self.difference =
+            Difference { extra_actions: vec![field.actual], omitted_actions: vec![field.expected] };
     }
 
     fn shows_change(&self) -> bool {
@@ -199,7 +206,7 @@ fn without(actions: &[Action], excluded: &[Action]) -> Vec<Action> {
 }
 
 /// Describes what a node stores: its log, its acceptor's state or its balance.
-pub(crate) fn stored_state(node: &NodeFacts) -> UiText {
+pub(crate) fn describe_stored_state(node: &NodeFacts) -> UiText {
     let mut text = match Family::of(node.profile) {
         Family::Raft => {
             let entries = actions::format_entries(&node.state_as::<Raft>().disk.log, 0);

@@ -15,11 +15,11 @@ use crate::tui::lab::panes::Target;
 
 /// The movements from the last event to the next one.
 #[derive(Debug, Default)]
-pub struct Motion {
-    /// The step that it starts from, as [`LabRun::origin`](crate::tui::lab::run::LabRun::origin) gives it; `None`
+pub struct FlightAnimation {
+    /// The step that it starts from, as [`LabRun::step_id`](crate::tui::lab::run::LabRun::step_id) gives it; `None`
     /// while nothing moves.
     origin: Option<(MomentId, usize)>,
-    /// The share of the time between the two events that had passed when the motion was planned.
+    /// The share of the time between the two events that had passed when the flight animation was planned.
     planned_at: f32,
     /// The share of that time that has passed now.
     now: f32,
@@ -36,14 +36,18 @@ struct Glide {
     to: f32,
 }
 
-impl Motion {
+impl FlightAnimation {
     /// One instant after a step, with the share of its way that each moving message has covered.
-    pub(super) fn at(origin: (MomentId, usize), positions: &[(MessageId, f32)], elapsed_ms: f32) -> Motion {
+    pub(super) fn at(
+        origin: (MomentId, usize),
+        positions: &[(MessageId, f32)],
+        elapsed_ms: f32,
+    ) -> FlightAnimation {
         let glides = positions.iter().map(|&(message, to)| Glide { message, from: 0.0, to }).collect();
-        Motion { origin: Some(origin), planned_at: 0.0, now: 1.0, glides, duration_ms: elapsed_ms }
+        FlightAnimation { origin: Some(origin), planned_at: 0.0, now: 1.0, glides, duration_ms: elapsed_ms }
     }
 
-    /// How much of the motion is over, from 0 to 1.
+    /// How much of the flight animation is over, from 0 to 1.
     fn share(&self) -> f32 {
         if self.planned_at >= 1.0 {
             return 1.0;
@@ -69,42 +73,44 @@ impl Motion {
 }
 
 impl Lab {
-    /// The motion, if there is one and it starts from the step that is shown.
-    pub fn motion(&self) -> Option<&Motion> {
-        let motion = &self.clock.motion;
-        if motion.origin == Some(self.run.origin()) { Some(motion) } else { None }
+    /// The flight animation, if there is one and it starts from the step that is shown.
+    pub fn flight_animation(&self) -> Option<&FlightAnimation> {
+        let flight_animation = &self.playback.flight_animation;
+        if flight_animation.origin == Some(self.run.step_id()) { Some(flight_animation) } else { None }
     }
 
     /// Moves everything to where it is after this share of the time between two events.
-    pub(crate) fn move_to(&mut self, now: f32) {
-        if self.clock.motion.origin != Some(self.run.origin()) {
-            self.clock.motion = self.plan_motion(now);
+    pub(crate) fn set_flight_progress(&mut self, now: f32) {
+        if self.playback.flight_animation.origin != Some(self.run.step_id()) {
+            self.playback.flight_animation = self.plan_flight_animation(now);
         }
-        self.clock.motion.now = now;
+        self.playback.flight_animation.now = now;
     }
 
-    fn plan_motion(&self, now: f32) -> Motion {
-        match self.next_beat() {
-            Some(PlaybackMoveKind::Phase(plan) | PlaybackMoveKind::Quiet { plan, .. }) => {
-                self.plan_phase_motion(&plan.steps, now)
+    fn plan_flight_animation(&self, now: f32) -> FlightAnimation {
+        match self.next_playback_move() {
+            Some(PlaybackMoveKind::Phase(plan) | PlaybackMoveKind::UnexplainedPhase { plan, .. }) => {
+                self.plan_phase_flight_animation(&plan.steps, now)
             }
-            Some(PlaybackMoveKind::Write(_)) => self.plan_phase_motion(&[], now),
-            None => self.plan_step_motion(now),
+            Some(PlaybackMoveKind::Write(_)) => self.plan_phase_flight_animation(&[], now),
+            None => self.plan_step_flight_animation(now),
         }
     }
 
     /// The messages that these steps deliver or drop go all the way. One on a slow link follows the virtual clock, and
     /// the others wait.
-    fn plan_phase_motion(&self, steps: &[Step], now: f32) -> Motion {
+    fn plan_phase_flight_animation(&self, steps: &[Step], now: f32) -> FlightAnimation {
         let end_time = steps.last().map_or(self.run.facts().time, |step| step.time);
 
         let mut glides = Vec::new();
         for flight in self.run.facts().messages.iter().filter(|flight| !flight.held) {
             let message = flight.message.id();
-            let from = self.clock.motion.progress(message).unwrap_or(0.0);
+            let from = self.playback.flight_animation.progress(message).unwrap_or(0.0);
             let to = if steps.iter().any(|step| step.event.message() == Some(message)) {
                 1.0
-            } else if self.run.is_slow(flight.message.from(), flight.message.to()) && end_time < flight.due {
+            } else if self.run.is_link_slow(flight.message.from(), flight.message.to())
+                && end_time < flight.due
+            {
                 (end_time - flight.sent_at) as f32 / (flight.due - flight.sent_at) as f32
             } else {
                 from
@@ -113,16 +119,16 @@ impl Lab {
         }
 
         let duration_ms = end_time.saturating_sub(self.run.facts().time) as f32;
-        Motion { origin: Some(self.run.origin()), planned_at: now, now, glides, duration_ms }
+        FlightAnimation { origin: Some(self.run.step_id()), planned_at: now, now, glides, duration_ms }
     }
 
-    fn plan_step_motion(&self, now: f32) -> Motion {
+    fn plan_step_flight_animation(&self, now: f32) -> FlightAnimation {
         let next = self.next_timed_event();
         let next_message = next.as_ref().and_then(|(event, _)| event.message());
         let duration_ms = next.map_or(0, |(_, time)| time.saturating_sub(self.run.facts().time)) as f32;
 
         let glides = self.plan_glides(next_message);
-        Motion { origin: Some(self.run.origin()), planned_at: now, now, glides, duration_ms }
+        FlightAnimation { origin: Some(self.run.step_id()), planned_at: now, now, glides, duration_ms }
     }
 
     /// The event that playback plays next, and its virtual time. After going back, the known future comes first.
@@ -151,7 +157,7 @@ impl Lab {
                 continue;
             }
 
-            let from = self.clock.motion.progress(message).unwrap_or(0.0);
+            let from = self.playback.flight_animation.progress(message).unwrap_or(0.0);
             let to = if is_next { 1.0 } else { from + (1.0 - from) / events_ahead };
             glides.push(Glide { message, from, to });
         }

@@ -1,13 +1,13 @@
 //! Places the files of a trace on one clock, if their times start over at midnight or on the hour.
 //!
-//! Each file's [`TraceClock`] counts from that file's first line. What remains open is by how many whole *periods*,
+//! Each file's [`WrappingClock`] counts from that file's first line. What remains open is by how many whole *periods*,
 //! days or hours, the files lie apart. That is decided in two steps:
 //!
 //! 1. A [`ClockAlignment`] says where the files begin.
 //! 2. A line that would then receive a message before its sender has reached the message's term moves to a later
 //!    period, with the rest of its file. Its node was silent for longer than its own lines show.
 
-use crate::conformance::{LinePreview, TraceClock};
+use crate::conformance::{LinePreview, WrappingClock};
 use std::collections::BTreeMap;
 
 /// Clocks are assumed to differ by less than this share of a period: a minute in an hour.
@@ -39,8 +39,8 @@ struct Mark {
 
 /// What the lines of one file say about its place on the clock.
 #[derive(Default)]
-pub(super) struct Outline {
-    clock: TraceClock,
+pub(super) struct FileTimes {
+    clock: WrappingClock,
     lines: usize,
     /// The times of the first and the last line.
     extent: Option<(f64, f64)>,
@@ -52,16 +52,16 @@ pub(super) struct Outline {
     first_receipts: BTreeMap<NodeTerm, Mark>,
 }
 
-impl Outline {
+impl FileTimes {
     /// Reads the next line.
-    pub fn add(&mut self, line: &str) {
+    pub fn add_line(&mut self, line: &str) {
         let preview = LinePreview::of(line, &mut self.clock);
         let position = self.lines;
         self.lines += 1;
-        let Some(time) = preview.time else { return };
+        let Some(time) = preview.time_ms else { return };
 
         self.extent = Some((self.extent.map_or(time, |(start, _)| start), time));
-        self.period = self.period.max(preview.period.unwrap_or(f64::INFINITY));
+        self.period = self.period.max(preview.clock_wrap_ms.unwrap_or(f64::INFINITY));
 
         let mark = Mark { position, time };
         self.last_in_term.extend(preview.node_term.map(|node_term| (node_term, mark)));
@@ -71,13 +71,13 @@ impl Outline {
     }
 
     /// Whether further lines can change the file's place.
-    pub fn may_move(&self) -> bool {
+    pub fn needs_more_lines(&self) -> bool {
         self.period.is_finite()
     }
 
     /// The least number of whole periods, in milliseconds, that brings a time of this file to `earliest` or later.
     fn shift_to(&self, time: f64, earliest: f64) -> f64 {
-        if self.may_move() { ((earliest - time) / self.period).ceil() * self.period } else { 0.0 }
+        if self.needs_more_lines() { ((earliest - time) / self.period).ceil() * self.period } else { 0.0 }
     }
 
     /// The last line that shows a node in an earlier term than this one.
@@ -89,26 +89,26 @@ impl Outline {
 
 /// How far the lines of one file are moved, in milliseconds.
 #[derive(Clone, Default, PartialEq)]
-pub(super) struct Shifts {
+pub(super) struct ClockShifts {
     of_start: f64,
     /// Larger shifts, each with the position of the line from which on it applies.
     later: Vec<(usize, f64)>,
 }
 
-impl Shifts {
-    pub fn at(&self, position: usize) -> f64 {
+impl ClockShifts {
+    pub fn ms_at_line(&self, position: usize) -> f64 {
         let applicable = self.later.iter().filter(|(from, _)| *from <= position);
         applicable.map(|(_, shift)| *shift).fold(self.of_start, f64::max)
     }
 
     fn time_of(&self, mark: Mark) -> f64 {
-        mark.time + self.at(mark.position)
+        mark.time + self.ms_at_line(mark.position)
     }
 }
 
 /// The shifts of each file.
-pub(super) fn place(files: &[Outline], placement: ClockAlignment) -> Vec<Shifts> {
-    let mut shifts = vec![Shifts::default(); files.len()];
+pub(super) fn place(files: &[FileTimes], placement: ClockAlignment) -> Vec<ClockShifts> {
+    let mut shifts = vec![ClockShifts::default(); files.len()];
     match placement {
         ClockAlignment::ShortestRun => begin_shortest_run(files, &mut shifts),
         ClockAlignment::NearPrevious => begin_near_previous(files, &mut shifts),
@@ -118,14 +118,14 @@ pub(super) fn place(files: &[Outline], placement: ClockAlignment) -> Vec<Shifts>
     shifts
 }
 
-fn begin_shortest_run(files: &[Outline], shifts: &mut [Shifts]) {
+fn begin_shortest_run(files: &[FileTimes], shifts: &mut [ClockShifts]) {
     let Some(origin) = origin_of_shortest_run(files) else { return };
     for (file, shifts) in files.iter().zip(shifts) {
         shifts.of_start = file.extent.map_or(0.0, |(start, _)| file.shift_to(start, origin));
     }
 }
 
-fn begin_near_previous(files: &[Outline], shifts: &mut [Shifts]) {
+fn begin_near_previous(files: &[FileTimes], shifts: &mut [ClockShifts]) {
     let mut previous_start: Option<f64> = None;
     for (file, shifts) in files.iter().zip(shifts) {
         let Some((start, _)) = file.extent else { continue };
@@ -138,7 +138,7 @@ fn begin_near_previous(files: &[Outline], shifts: &mut [Shifts]) {
 }
 
 /// A time just before the file that begins the run. Each of the others begins within one period after it.
-fn origin_of_shortest_run(files: &[Outline]) -> Option<f64> {
+fn origin_of_shortest_run(files: &[FileTimes]) -> Option<f64> {
     let timed = || files.iter().filter_map(|file| Some((file, file.extent?)));
 
     // The clock that shows the most stays as it is.
@@ -157,9 +157,9 @@ fn origin_of_shortest_run(files: &[Outline]) -> Option<f64> {
 }
 
 /// Moves the lines that receive a message of a term behind the sender's lines of earlier terms.
-fn delay_early_receipts(files: &[Outline], shifts: &mut [Shifts]) {
+fn delay_early_receipts(files: &[FileTimes], shifts: &mut [ClockShifts]) {
     let mut receipts = Vec::new();
-    for (index, file) in files.iter().enumerate().filter(|(_, file)| file.may_move()) {
+    for (index, file) in files.iter().enumerate().filter(|(_, file)| file.needs_more_lines()) {
         receipts.extend(file.first_receipts.iter().map(|(sender_term, mark)| (sender_term, index, *mark)));
     }
     // A line of one term cannot depend on a message of a later one, so the earlier terms are settled first.
@@ -174,7 +174,7 @@ fn delay_early_receipts(files: &[Outline], shifts: &mut [Shifts]) {
 
         let file = &files[index];
         let shift = file.shift_to(receipt.time, sent_after - MAX_SKEW * file.period);
-        if shift > shifts[index].at(receipt.position) {
+        if shift > shifts[index].ms_at_line(receipt.position) {
             shifts[index].later.push((receipt.position, shift));
         }
     }

@@ -8,65 +8,68 @@ use crate::sim::history::timeline::Timeline;
 
 /// Something that a lesson names in `hide` or `in_flight`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Part {
+pub(crate) enum PicturePart {
     Cluster,
-    Tracker,
+    RoundTracker,
     InFlight,
     /// The rows that name a partition and the faulty links.
-    Links,
+    FaultyLinks,
     Bug,
     Violation,
     /// Heartbeats and their acknowledgments.
     Heartbeats,
     /// The messages whose type has this name in scripts.
-    Messages(&'static str),
+    MessagesOfKind(&'static str),
 }
 
-impl Part {
+impl PicturePart {
     /// The parts that are not messages of some type.
-    pub const AREAS: [(&'static str, Part); 6] = [
-        ("cluster", Part::Cluster),
-        ("tracker", Part::Tracker),
-        ("in-flight", Part::InFlight),
-        ("links", Part::Links),
-        ("bug", Part::Bug),
-        ("violation", Part::Violation),
+    pub const NAMED_PARTS: [(&'static str, PicturePart); 6] = [
+        ("cluster", PicturePart::Cluster),
+        ("tracker", PicturePart::RoundTracker),
+        ("in-flight", PicturePart::InFlight),
+        ("links", PicturePart::FaultyLinks),
+        ("bug", PicturePart::Bug),
+        ("violation", PicturePart::Violation),
     ];
 
     fn includes(self, message: &dyn AnyEnvelope, timeline: &Timeline<'_>) -> bool {
         match self {
-            Part::Heartbeats => belongs_to_heartbeat(message, timeline),
-            Part::Messages(kind) => message.kind().script_name == kind,
-            Part::Cluster | Part::Tracker | Part::InFlight | Part::Links | Part::Bug | Part::Violation => {
-                false
-            }
+            PicturePart::Heartbeats => belongs_to_heartbeat(message, timeline),
+            PicturePart::MessagesOfKind(kind) => message.kind().script_name == kind,
+            PicturePart::Cluster
+            | PicturePart::RoundTracker
+            | PicturePart::InFlight
+            | PicturePart::FaultyLinks
+            | PicturePart::Bug
+            | PicturePart::Violation => false,
         }
     }
 }
 
 /// By default, nothing is left out.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Focus {
-    pub hidden: Vec<Part>,
+pub(crate) struct PictureFilter {
+    pub hidden: Vec<PicturePart>,
     /// The messages that are shown in flight in any case.
-    pub in_flight: Vec<Part>,
+    pub always_shown_in_flight: Vec<PicturePart>,
     /// The fields that the labels of messages spell out.
-    pub message_fields: Vec<&'static str>,
+    pub fields_in_labels: Vec<&'static str>,
     /// Set if leftovers are left out.
-    pub own_messages: Option<OwnMessages>,
+    pub relevant_messages: Option<RelevantMessages>,
 }
 
 /// The messages in flight that are no leftovers.
 #[derive(Clone, Debug)]
-pub(crate) struct OwnMessages {
+pub(crate) struct RelevantMessages {
     /// The page has sent the messages of the steps after this one.
-    pub sent_after: u64,
+    pub sent_after_step: u64,
     /// The messages that the task will deliver or drop, in ascending order.
-    pub awaited: Vec<MessageId>,
+    pub used_by_task: Vec<MessageId>,
 }
 
-impl Focus {
-    pub fn hides(&self, part: Part) -> bool {
+impl PictureFilter {
+    pub fn hides(&self, part: PicturePart) -> bool {
         self.hidden.contains(&part)
     }
 
@@ -75,13 +78,14 @@ impl Focus {
     }
 
     pub(super) fn shows_in_flight(&self, message: &dyn AnyEnvelope, timeline: &Timeline<'_>) -> bool {
-        if self.in_flight.iter().any(|part| part.includes(message, timeline)) {
+        if self.always_shown_in_flight.iter().any(|part| part.includes(message, timeline)) {
             return true;
         }
 
-        let is_leftover = self.own_messages.as_ref().is_some_and(|own| {
-            message.sent_in_step() <= own.sent_after && own.awaited.binary_search(&message.id()).is_err()
+        let is_leftover = self.relevant_messages.as_ref().is_some_and(|own| {
+            message.sent_in_step() <= own.sent_after_step
+                && own.used_by_task.binary_search(&message.id()).is_err()
         });
-        !is_leftover && !self.hides(Part::InFlight) && !self.hides_type_of(message, timeline)
+        !is_leftover && !self.hides(PicturePart::InFlight) && !self.hides_type_of(message, timeline)
     }
 }

@@ -1,6 +1,6 @@
 //! What a question shows besides its sentences: a node table and a round as the lab draws them, or a history.
 //!
-//! The screen, the exam sheet and the JSON output all display the same [`Givens`]. Those of a case are built from a
+//! The screen, the exam sheet and the JSON output all display the same [`GivenState`]. Those of a case are built from a
 //! [`NodeView`](super::view::NodeView), so they cannot contain anything that the learner's node does not know.
 //!
 //! ```text
@@ -26,7 +26,7 @@ pub(super) const NO_HUE: u64 = 0;
 
 /// The state that a question is about.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Givens {
+pub(crate) struct GivenState {
     /// The round that the arriving message belongs to. It has no count, which could reveal the answer.
     pub(crate) round: Option<TrackedRound>,
     /// One row for each node: first its state columns, and then a grid of entries, ballots or transactions.
@@ -39,11 +39,11 @@ pub(crate) struct Givens {
     pub(super) only_persistent: bool,
 }
 
-impl Givens {
+impl GivenState {
     /// A table from the lab.
     #[cfg(feature = "terminal")]
-    pub(crate) fn of_table(table: NodeTable) -> Givens {
-        Givens { legend: vec![table.legend.clone()], table, ..Givens::default() }
+    pub(crate) fn of_table(table: NodeTable) -> GivenState {
+        GivenState { legend: vec![table.legend.clone()], table, ..GivenState::default() }
     }
 
     /// Adds a row for a node.
@@ -162,7 +162,7 @@ impl Givens {
     }
 
     /// The history as one bar for each operation, below a time axis. Empty if there is no history.
-    pub(crate) fn timeline(&self, width: usize) -> Vec<String> {
+    pub(crate) fn client_timeline_lines(&self, width: usize) -> Vec<String> {
         timeline(&self.history, &[], width)
     }
 

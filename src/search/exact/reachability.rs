@@ -9,7 +9,7 @@
 //! 7.2:blue`. The numbers are ballots, and each acceptor holds the last proposal that it has accepted.
 
 use super::budget::Budget;
-use super::driver::Driver;
+use super::driver::RunBuilder;
 use super::origin::{Acceptor, Origin, PlayedBallot, Proposal, origin};
 use super::paxos_state::{self, Instance, command_or_no_op};
 use super::{ballot_in, paxos, raft, raft_state, runs_protocol};
@@ -23,22 +23,22 @@ use std::collections::BTreeSet;
 
 /// What the user wrote after `given`, as far as the resulting state does not show it.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct TypedDetails {
+pub(crate) struct GivenDetails {
     /// The nodes whose promise was given. The others may have promised anything.
-    pub promised: NodeSet,
+    pub nodes_with_given_promise: NodeSet,
     /// Whether all ballots were plain numbers, so that there is none between 4 and 5.
-    pub has_plain_ballots: bool,
+    pub has_integer_ballots: bool,
 }
 
 /// Whether a state can occur.
 #[derive(Debug)]
 pub(crate) enum Reachability {
     /// This run reaches it.
-    Possible(WitnessRun),
+    Reachable(WitnessRun),
     /// The state contradicts a guarantee or an invariant.
-    Impossible(UiText),
+    Inconsistent(UiText),
     /// No run reaches the state, but its logs or proposals are consistent, so exact verdicts apply to them.
-    Unreachable(UiText),
+    ConsistentButUnreachable(UiText),
     /// It was neither confirmed nor refuted. The text says what was checked.
     Unknown(UiText),
 }
@@ -47,8 +47,10 @@ impl Reachability {
     /// Why no run reaches the state, if it is refuted.
     pub fn contradiction(&self) -> Option<&UiText> {
         match self {
-            Reachability::Impossible(reason) | Reachability::Unreachable(reason) => Some(reason),
-            Reachability::Possible(_) | Reachability::Unknown(_) => None,
+            Reachability::Inconsistent(reason) | Reachability::ConsistentButUnreachable(reason) => {
+                Some(reason)
+            }
+            Reachability::Reachable(_) | Reachability::Unknown(_) => None,
         }
     }
 }
@@ -65,17 +67,17 @@ pub(crate) struct WitnessRun {
 }
 
 /// Decides whether the state in `facts` can occur.
-pub(crate) fn occurrence(facts: &Facts, typed: TypedDetails, budget: &mut Budget) -> Reachability {
+pub(crate) fn reachability(facts: &Facts, typed: GivenDetails, budget: &mut Budget) -> Reachability {
     let is_raft = runs_protocol::<Raft>(facts);
     let contradiction = if is_raft { raft::contradiction(facts) } else { paxos::contradiction(facts) };
     if let Some(reason) = contradiction {
-        return Reachability::Impossible(reason);
+        return Reachability::Inconsistent(reason);
     }
     if is_raft && let Some(reason) = raft::early_commit(facts, budget) {
-        return Reachability::Unreachable(reason);
+        return Reachability::ConsistentButUnreachable(reason);
     }
     if let Some(violation) = facts.safety.violations.first() {
-        return Reachability::Impossible(violation.text());
+        return Reachability::Inconsistent(violation.text());
     }
 
     if runs_protocol::<Paxos>(facts) {
@@ -91,7 +93,7 @@ pub(crate) fn occurrence(facts: &Facts, typed: TypedDetails, budget: &mut Budget
 
 /// Whether a value may have been chosen before this initial state, although no majority holds it with one ballot.
 /// Without a slot, any slot counts.
-pub(crate) fn may_hide_chosen(facts: &Facts, slot: Option<u64>) -> bool {
+pub(crate) fn may_have_chosen_earlier(facts: &Facts, slot: Option<u64>) -> bool {
     paxos_state::instances(facts)
         .iter()
         .filter(|instance| slot.is_none() || instance.slot == slot)
@@ -104,7 +106,7 @@ pub(crate) fn has_accepted(facts: &Facts) -> bool {
 }
 
 /// Checks each slot on its own. Even if all are possible, that does not show that one run produces them together.
-fn of_slots(facts: &Facts, typed: TypedDetails, budget: &mut Budget) -> Reachability {
+fn of_slots(facts: &Facts, typed: GivenDetails, budget: &mut Budget) -> Reachability {
     let mut undecided = paxos_state::slots(facts);
 
     // A hard slot must not hide a contradiction in an easy one, so each gets a small share first.
@@ -112,9 +114,11 @@ fn of_slots(facts: &Facts, typed: TypedDetails, budget: &mut Budget) -> Reachabi
     for share in [small_share, budget.units()] {
         for instance in std::mem::take(&mut undecided) {
             match budget.lend(share, |share| of_instance(&instance, facts, typed, share)) {
-                refuted @ (Reachability::Impossible(_) | Reachability::Unreachable(_)) => return refuted,
+                refuted @ (Reachability::Inconsistent(_) | Reachability::ConsistentButUnreachable(_)) => {
+                    return refuted;
+                }
                 Reachability::Unknown(_) => undecided.push(instance),
-                Reachability::Possible(_) => {}
+                Reachability::Reachable(_) => {}
             }
         }
     }
@@ -126,30 +130,33 @@ fn of_slots(facts: &Facts, typed: TypedDetails, budget: &mut Budget) -> Reachabi
 }
 
 /// Searches for a run that leaves the acceptors of one instance as they are.
-fn of_instance(instance: &Instance, facts: &Facts, typed: TypedDetails, budget: &mut Budget) -> Reachability {
+fn of_instance(instance: &Instance, facts: &Facts, typed: GivenDetails, budget: &mut Budget) -> Reachability {
     let values = accepted_values(instance);
     let acceptors = numbered_acceptors(instance, facts, typed, &values);
 
     // With a single proposer, there is one ballot for each number.
     let mut proposers: Vec<NodeId> = facts.config.proposers().iter().collect();
-    if typed.has_plain_ballots {
+    if typed.has_integer_ballots {
         proposers.truncate(1);
     }
 
     match origin(&acceptors, &proposers, budget) {
-        Origin::Run(played) => Reachability::Possible(WitnessRun { played, values, acceptors }),
+        Origin::Run(played) => Reachability::Reachable(WitnessRun { played, values, acceptors }),
         Origin::TooLarge => Reachability::Unknown(UiText::plain("given.too-large")),
         // The ballot cannot have got past phase 1.
         Origin::Unexplained { proposal, promisers } if promisers.len() < facts.config.quorum() => {
             let text = UiText::plain("given.few-promises").with("ballot", proposal.ballot);
-            Reachability::Unreachable(text.with("nodes", promisers).with("quorum", facts.config.quorum()))
+            Reachability::ConsistentButUnreachable(
+                text.with("nodes", promisers).with("quorum", facts.config.quorum()),
+            )
         }
         // Its proposer would have had to adopt another value.
         Origin::Unexplained { proposal, .. } => {
             let key = if instance.slot.is_some() { "given.must-adopt-in-slot" } else { "given.must-adopt" };
-            let text =
-                UiText::plain(key).with("ballot", proposal.ballot).with("value", &values[proposal.value]);
-            Reachability::Unreachable(text.with("slot", instance.slot))
+            let text = UiText::plain(key)
+                .with("ballot", proposal.ballot)
+                .with("value", &values[proposal.value_index]);
+            Reachability::ConsistentButUnreachable(text.with("slot", instance.slot))
         }
     }
 }
@@ -167,19 +174,19 @@ fn accepted_values(instance: &Instance) -> Vec<Command> {
 fn numbered_acceptors(
     instance: &Instance,
     facts: &Facts,
-    typed: TypedDetails,
+    typed: GivenDetails,
     values: &[Command],
 ) -> Vec<Acceptor> {
     let mut acceptors = Vec::new();
     for (node, accepted) in facts.nodes.iter().zip(&instance.acceptors) {
         let accepted = accepted.as_ref().map(|(ballot, value)| {
             let command = command_or_no_op(value);
-            Proposal { ballot: *ballot, value: values.partition_point(|other| *other < command) }
+            Proposal { ballot: *ballot, value_index: values.partition_point(|other| *other < command) }
         });
         acceptors.push(Acceptor {
             accepted,
             promised: ballot_in(node.field("promised")),
-            may_promise_more: !typed.promised.contains(node.id),
+            may_promise_more: !typed.nodes_with_given_promise.contains(node.id),
         });
     }
     acceptors
@@ -187,7 +194,7 @@ fn numbered_acceptors(
 
 impl WitnessRun {
     /// The promises that the run makes beyond those of the state.
-    pub(crate) fn further_promises(&self) -> Vec<(NodeId, Ballot)> {
+    pub(crate) fn extra_promises(&self) -> Vec<(NodeId, Ballot)> {
         let mut promises = Vec::new();
         for (node, acceptor) in self.nodes() {
             let last_promised = self.played.iter().rfind(|played| played.promised_by.contains(node));
@@ -203,8 +210,8 @@ impl WitnessRun {
 
     /// For each ballot of the run, a sentence about it and its events, which have been tried on a copy of an empty
     /// cluster.
-    pub(crate) fn ballots(&self, empty: &dyn Simulation) -> Option<Vec<(UiText, Vec<Event>)>> {
-        let mut driver = Driver::new(empty)?;
+    pub(crate) fn events_by_ballot(&self, empty: &dyn Simulation) -> Option<Vec<(UiText, Vec<Event>)>> {
+        let mut driver = RunBuilder::new(empty)?;
         let mut ballots = Vec::new();
         for ballot in self.all_ballots() {
             driver.start_ballot(ballot, self.command_for(ballot))?;
@@ -232,13 +239,13 @@ impl WitnessRun {
     /// The command that a client requests to start a ballot. A ballot that is only promised never proposes it.
     fn command_for(&self, ballot: Ballot) -> Command {
         match self.find_played(ballot) {
-            Some(played) => self.values[played.proposal.value].clone(),
+            Some(played) => self.values[played.proposal.value_index].clone(),
             None => "unused".into(),
         }
     }
 
     /// Delivers the messages of a ballot that has been started. Returns the nodes that have received its Prepare.
-    fn play_ballot(&self, ballot: Ballot, driver: &mut Driver) -> Option<NodeSet> {
+    fn play_ballot(&self, ballot: Ballot, driver: &mut RunBuilder) -> Option<NodeSet> {
         let mut promisers = NodeSet::default();
         let mut reached = NodeSet::default();
         if let Some(played) = self.find_played(ballot) {
@@ -273,7 +280,7 @@ impl WitnessRun {
     }
 }
 
-impl Driver {
+impl RunBuilder {
     /// Makes a node ask for promises with this ballot, for a client that wants this value.
     fn start_ballot(&mut self, ballot: Ballot, value: Command) -> Option<()> {
         // A given ballot may name a proposer that is not in the cluster.

@@ -1,6 +1,6 @@
 //! What a finished run leaves behind: its requests, its faults, and the changes of the cluster that explain them.
 
-use super::{Design, END_MS, FIRST_REQUEST_MS, Fault, Figures, Request, Span, seconds};
+use super::{Design, END_MS, FIRST_REQUEST_MS, Fault, Figures, Request, TimeSpan, seconds};
 use crate::model::{Activity, Command, Facts, Log, NodeFacts, NodeId, NodeSet, UiText};
 use crate::sim::Step;
 use crate::sim::history::MomentId;
@@ -11,13 +11,13 @@ pub struct FinishedRun {
     pub requests: Vec<Request>,
     pub figures: Figures,
     /// From the first request on, in order of time.
-    pub outages: Vec<(Outage, Span)>,
+    pub outages: Vec<(Outage, TimeSpan)>,
     /// The faults that happened, each with the nodes of its target.
     pub(super) applied: Vec<(Fault, NodeSet)>,
     /// The faults that were impossible in this run, each with the reason.
-    pub skipped: Vec<(Fault, UiText)>,
+    pub skipped_faults: Vec<(Fault, UiText)>,
     /// The partitions that have healed a link by replacing an earlier one.
-    pub(crate) healing_cuts: Vec<Fault>,
+    pub(crate) partitions_that_healed_links: Vec<Fault>,
     /// The state at the start, and after each fault and each change of a role.
     pub(super) states: Vec<ClusterState>,
     /// These include the ones after the end, in the repaired copy of the cluster.
@@ -37,7 +37,7 @@ pub enum Outage {
 
 impl Outage {
     /// The catalog key of its name.
-    pub(crate) fn key(self) -> &'static str {
+    pub(crate) fn name_key(self) -> &'static str {
         match self {
             Outage::NoMajority => "tradeoffs.mark-no-majority",
             Outage::NoLeader => "tradeoffs.mark-no-leader",
@@ -49,23 +49,23 @@ impl Outage {
 /// Who leads and what is broken, from a time on.
 #[derive(Clone, Debug)]
 pub(super) struct ClusterState {
-    pub since: u64,
+    pub since_ms: u64,
     pub moment: MomentId,
-    pub is_fault: bool,
+    pub is_caused_by_fault: bool,
     /// The running nodes that act as leader or primary.
     pub leaders: NodeSet,
     /// The catalog key of their role.
-    pub role: &'static str,
+    pub leader_role_key: &'static str,
     /// A leader that has just stepped down, and the node whose message made it do so.
-    pub deposed: Option<(NodeId, NodeId)>,
+    pub deposed_leader_and_cause: Option<(NodeId, NodeId)>,
     pub down: NodeSet,
     /// The nodes outside the largest side of a partition, or all of them if each is alone.
     pub cut_off: NodeSet,
     /// For each node, those that it cannot reach.
-    pub cuts: Vec<NodeSet>,
+    pub unreachable_by_node: Vec<NodeSet>,
     /// The nodes that have only slow links.
     pub slow: NodeSet,
-    pub nodes: u8,
+    pub node_count: u8,
 }
 
 /// A node has discarded writes because of a message.
@@ -75,7 +75,7 @@ pub(super) struct Overwrite {
     pub moment: MomentId,
     pub node: NodeId,
     pub sender: NodeId,
-    pub commands: Vec<Command>,
+    pub discarded_commands: Vec<Command>,
 }
 
 impl ClusterState {
@@ -90,17 +90,17 @@ impl ClusterState {
         };
 
         ClusterState {
-            since: facts.time,
+            since_ms: facts.time,
             moment,
-            is_fault: false,
+            is_caused_by_fault: false,
             leaders: leaders().map(|node| node.id).collect(),
-            role: leaders().next().map_or("", |node| node.status.role_key),
-            deposed: None,
+            leader_role_key: leaders().next().map_or("", |node| node.status.role_key),
+            deposed_leader_and_cause: None,
             down: facts.down(),
             cut_off: if is_each_alone { NodeSet::full(facts.config.nodes) } else { outside_largest },
-            cuts: facts.cut_links.clone(),
+            unreachable_by_node: facts.cut_links.clone(),
             slow: facts.config.node_ids().filter(is_slow).collect(),
-            nodes: facts.config.nodes,
+            node_count: facts.config.nodes,
         }
     }
 
@@ -109,7 +109,7 @@ impl ClusterState {
             return self.leaders.is_empty().then_some(Outage::NoPrimary);
         }
 
-        let all = NodeSet::full(self.nodes);
+        let all = NodeSet::full(self.node_count);
         let connected = all.without(self.cut_off).without(self.down);
         if connected.is_majority_of(all) {
             self.leaders.intersection(connected).is_empty().then_some(Outage::NoLeader)
@@ -120,17 +120,17 @@ impl ClusterState {
 }
 
 impl FinishedRun {
-    pub(super) fn find_outages(&self, design: &Design) -> Vec<(Outage, Span)> {
+    pub(super) fn find_outages(&self, design: &Design) -> Vec<(Outage, TimeSpan)> {
         let mut changes: Vec<_> = self
             .states
             .iter()
-            .map(|state| (state.since.max(FIRST_REQUEST_MS), state.outage(design)))
+            .map(|state| (state.since_ms.max(FIRST_REQUEST_MS), state.outage(design)))
             .collect();
         changes.dedup_by_key(|(_, outage)| *outage);
 
         let mut outages = Vec::new();
         for (index, &(start, outage)) in changes.iter().enumerate() {
-            let span = Span { start, end: changes.get(index + 1).map(|(next, _)| *next) };
+            let span = TimeSpan { start, end: changes.get(index + 1).map(|(next, _)| *next) };
             outages.extend(outage.filter(|_| span.length() > 0).map(|outage| (outage, span)));
         }
         outages
@@ -143,8 +143,8 @@ impl FinishedRun {
 
         let has_led = before.activity() == Activity::Leading;
         if has_led != (after.activity() == Activity::Leading) {
-            let deposed = sender.filter(|_| has_led).map(|sender| (after.id, sender));
-            self.states.push(ClusterState { deposed, ..ClusterState::of(&facts(), moment) });
+            let deposed_leader_and_cause = sender.filter(|_| has_led).map(|sender| (after.id, sender));
+            self.states.push(ClusterState { deposed_leader_and_cause, ..ClusterState::of(&facts(), moment) });
         }
         self.note_overwrite(step, moment);
     }
@@ -156,14 +156,20 @@ impl FinishedRun {
             && before.epoch != after.epoch
         {
             let old = writes(before);
-            let commands = commands_after(&old, old.common_prefix_len(&writes(after)));
-            self.overwrites.push(Overwrite { time: step.time, moment, node: after.id, sender, commands });
+            let discarded_commands = commands_after(&old, old.common_prefix_len(&writes(after)));
+            self.overwrites.push(Overwrite {
+                time: step.time,
+                moment,
+                node: after.id,
+                sender,
+                discarded_commands,
+            });
         }
     }
 
     /// Each time that a node discarded this write.
     pub(super) fn overwrites_of(&self, write: &Request) -> impl DoubleEndedIterator<Item = &Overwrite> {
-        self.overwrites.iter().filter(|overwrite| overwrite.commands.contains(&write.command))
+        self.overwrites.iter().filter(|overwrite| overwrite.discarded_commands.contains(&write.command))
     }
 
     /// How the last copy of a lost write disappears.
