@@ -1,10 +1,10 @@
 //! Fits the words and options of a mistaken line to one command.
 //!
-//! Each option is corrected, each word goes to the slot in which the command takes its kind, and missing arguments are
+//! Each option is corrected, each word goes where the command takes its kind, and missing arguments are
 //! added. For example, `--n 5 forget-vote raft` fitted to `lab` is `lab raft --nodes 5 --bug forget-vote`.
 //!
 //! A word's *kind* says what it is, such as a protocol, a bug or a script, and a `RecognizedWord` is a word with its
-//! kind. A *slot* is the position of a word on the command line: a positional argument, or the value of a certain
+//! kind. An [`ArgumentPosition`] is where a word stands: a positional argument, or the value of a certain
 //! option.
 
 use super::kind::{self, RecognizedWord, WordKind};
@@ -31,7 +31,7 @@ pub struct DraftCommandLine<'a> {
     /// The positional arguments.
     arguments: Vec<RecognizedWord>,
     options: Vec<TypedOption>,
-    /// The words that have not been put into a slot yet.
+    /// The words that have not been given a position yet.
     unplaced: Vec<String>,
     /// Whether the draft differs from the typed line in a way that matters.
     pub is_changed: bool,
@@ -220,7 +220,7 @@ impl<'a> DraftCommandLine<'a> {
         }
     }
 
-    /// Puts a word into the slot in which the command takes its kind.
+    /// Puts a word where the command takes its kind.
     fn add_word(&mut self, word: &str) -> Result<(), DoesNotFit> {
         // The word may be an option in the style of a script's `cluster` command: `nodes=5`.
         if let Some((key, value)) = word.split_once('=')

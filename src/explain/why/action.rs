@@ -1,7 +1,7 @@
 //! What a node did in a step, as a question and its answer: "Why did n2 refuse to vote for n1?"
 //!
 //! Such a pair is an [`ExplainedAction`]. Its sentences come from the
-//! [description](crate::explain::describe_wrong_step) of the step, and this module only selects among them. A step in
+//! [description](crate::explain::step) of the step, and this module only selects among them. A step in
 //! which an injected bug acted is explained by that bug alone.
 
 use super::{CausalHistory, WhyAnswer};
