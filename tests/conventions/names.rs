@@ -61,7 +61,7 @@ const KINDS: &[Kind] = &[
     },
     Kind {
         names: |profile| synod::teaching::practice::all_rules(profile.name).map(|rule| rule.name).collect(),
-        after: &["Rung::new(", ".practices(", "COURSE_RULES:&[&str]=&"],
+        after: &["LadderQuestion::new(", ".practices(", "COURSE_RULES:&[&str]=&"],
         held_by: &[],
     },
 ];

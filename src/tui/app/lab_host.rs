@@ -10,7 +10,7 @@ use crate::tui::lab::Notice;
 use crate::tui::lab::outcome::{ClosedByEsc, LabOutcome};
 use crate::tui::lab::overlay::Overlay;
 use crate::tui::lab::panes::Pane;
-use crate::tui::lab::update::OuterContext;
+use crate::tui::lab::update::Surroundings;
 use crate::tui::lesson;
 
 pub(crate) use open::{continue_run, open_with_journal};
@@ -26,7 +26,7 @@ pub fn perform(state: &mut State, command: LabCommand) {
     let Some((lab, runner)) = state.screens.lab_and_runner() else { return };
     let earlier_view = if state.reduced_motion { None } else { lab.view_before_animated_command(&command) };
     let outcome =
-        lab.perform(command, OuterContext { language: state.language, hit_map: &state.hit_map, runner });
+        lab.perform(command, Surroundings { language: state.language, hit_map: &state.hit_map, runner });
     match outcome {
         LabOutcome::Done => {}
         LabOutcome::RanCommand => close_group_editor(&mut state.screens),
