@@ -2,7 +2,7 @@
 
 use super::super::obstacles::transaction_state;
 use super::Claim;
-use super::raw::{Raw, field, nodes_in, part, peer_number, voter_sets};
+use super::raw::{Raw, carries, field, nodes_in, part, peer_number, voter_sets};
 use crate::screen::picture::overview::argument;
 use synod::model::{AnyEnvelope, Datum, NodeFacts, NodeSet};
 
@@ -142,7 +142,7 @@ impl<'a> Exchange<'a> {
                     has(message, "transaction", number)
                 }
                 (Purpose::Decision { slot }, "decide") => has(message, "slot", slot),
-                (Purpose::Command(text), "command") => has(message, "text", text),
+                (Purpose::Command(text), "command") => carries(message, "text", text),
                 _ => false,
             }
     }
