@@ -52,7 +52,7 @@ fn ballot(value: Option<Datum>) -> Option<Ballot> {
 }
 
 fn text(value: Option<Datum>) -> Option<Command> {
-    if let Some(Datum::Command(text)) = value { Some(text.into()) } else { None }
+    if let Some(Datum::Command(text)) = value { Some(text) } else { None }
 }
 
 fn number(value: Option<Datum>) -> u64 {
