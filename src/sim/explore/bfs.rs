@@ -144,7 +144,7 @@ impl<P: Protocol> BreadthFirstSearch<P> {
 
         let mut visited = Visited::default();
         generator.builder.copy_from(&start_state);
-        visited.all_shards().visit(generator.successor_fingerprint());
+        visited.all_shards().test_and_insert(generator.successor_fingerprint());
         let mut level = StateList::default();
         level.push(&start_state);
 

@@ -29,7 +29,9 @@ pub enum EventRow {
     Crash,
     Restart,
     /// The request for the command with this index.
-    Request(usize),
+    Request {
+        index: usize,
+    },
     Read,
 }
 
@@ -47,7 +49,7 @@ impl EventLayout {
         let row_index = match row {
             EventRow::Crash => CRASH_ROW,
             EventRow::Restart => RESTART_ROW,
-            EventRow::Request(index) => FIRST_REQUEST_ROW + index,
+            EventRow::Request { index } => FIRST_REQUEST_ROW + index,
             EventRow::Read => FIRST_REQUEST_ROW + self.requests,
         };
         EventNumber::at(row_index * self.nodes + node_index)

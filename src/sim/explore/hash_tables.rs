@@ -138,7 +138,7 @@ pub struct VisitedShards<'a> {
 impl VisitedShards<'_> {
     /// Adds a fingerprint, and returns whether it was there before. One that belongs to another part is ignored.
     #[inline]
-    pub fn visit(&mut self, fingerprint: u128) -> bool {
+    pub fn test_and_insert(&mut self, fingerprint: u128) -> bool {
         let index = self.shard_index(fingerprint);
         self.shards.get_mut(index).is_some_and(|shard| !shard.insert(fingerprint))
     }
