@@ -143,7 +143,8 @@ impl VisitedShards<'_> {
         self.shards.get_mut(index).is_some_and(|shard| !shard.insert(fingerprint))
     }
 
-    /// Loads the slots of these fingerprints into the processor's cache. The loads overlap, unlike those of `visit`.
+    /// Loads the slots of these fingerprints into the processor's cache. The loads overlap, unlike those of
+    /// [`Self::test_and_insert`].
     #[inline]
     pub fn prefetch(&self, fingerprints: impl Iterator<Item = u128>) {
         let mut sum = 0_u64;
