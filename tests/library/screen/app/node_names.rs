@@ -74,15 +74,15 @@ const TYPED: [&str; 20] = [
 const WITH_STANDARD_NAMES: [&str; 9] = [
     // Fixed examples, in the help and in errors.
     r#"Keys("?")"#,
-    r#"Command(LabCommand(Prompt(":", "")))"#,
+    r#"Command(LabCommand(OpenPrompt { prefix: ":", text: "" }))"#,
     "show why-not",
     "kill nobody",
     "cut q2,q3 | q4",
     // Expressions, which know no other names.
-    r#"Command(LabCommand(Prompt(":", "expect ")))"#,
-    r#"Command(LabCommand(Prompt(":", "run until ")))"#,
+    r#"Command(LabCommand(OpenPrompt { prefix: ":", text: "expect " }))"#,
+    r#"Command(LabCommand(OpenPrompt { prefix: ":", text: "run until " }))"#,
     // A new cluster, which no longer follows the trace.
-    "Command(LabCommand(Logs))",
+    "Command(LabCommand(OpenLogForm))",
     "run.toml",
 ];
 
