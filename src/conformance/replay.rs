@@ -265,8 +265,14 @@ impl<'a> Replay<'a> {
         }
 
         let others = || nodes.iter().filter(|node| node.id != after.id).cloned().collect();
-        let change =
-            NodeChange { event, quorum: self.out.world.config.quorum(), before, after, others: &others };
+        let change = NodeChange {
+            event,
+            quorum: self.out.world.config.quorum(),
+            before,
+            after,
+            others: &others,
+            are_others_simultaneous: false,
+        };
         (PROFILE.record_change)(&mut self.history, &change);
 
         // Most steps only extend a log, which needs no full check. Debug builds confirm that at every step.

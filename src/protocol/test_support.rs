@@ -75,6 +75,7 @@ pub(crate) fn violated_guarantees<P: Protocol>(script: &str, edit: Edit<P>) -> V
             before: &before,
             after: &after,
             others: &others,
+            are_others_simultaneous: true,
         };
         (P::PROFILE.record_change)(&mut history, &change);
         check_guarantees(P::PROFILE.guarantees, &change, &mut history, 1);

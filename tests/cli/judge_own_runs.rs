@@ -7,6 +7,7 @@ use crate::judge::judge;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use synod::catalog::protocol;
+use synod::model::NodeId;
 use synod::session::Session;
 use synod::session::trace::trace;
 
@@ -58,6 +59,12 @@ const BEGINNINGS: [&[&str]; 5] = [
     &["given n1 1,2 leader; n2 1,2; n3 1", "run 100ms"],
     &["given n2 1 term=3; n3 1 term=3", "timeout n3", "settle"],
 ];
+
+/// The fields that only a program with one clock for all nodes can log, or that can only be checked with one.
+const NEED_ONE_CLOCK: [&str; 3] = ["step", "timers", "answers"];
+
+/// What an adapter may leave out: nothing, the sent messages, or all messages.
+const OMISSIONS: [&[&str]; 3] = [&[], &["sent"], &["sent", "message"]];
 
 /// How many commands a run tries.
 const COMMANDS_PER_RUN: usize = 25;
@@ -139,6 +146,32 @@ impl Run {
     fn whole(&self, name: &str) -> Vec<(String, String)> {
         self.files(|_, _| name.into())
     }
+
+    fn by_node(&self) -> Vec<(String, String)> {
+        self.files(|_, line| {
+            let node = line["node"].as_str().or(line["message"]["to"].as_str());
+            node.unwrap_or("n1").into()
+        })
+    }
+
+    /// What the nodes would log by themselves, without these fields. `ms_ahead` says how far a node's clock is ahead.
+    fn logged_by_nodes(&self, omitted: &[&str], ms_ahead: impl Fn(&str) -> u64) -> Run {
+        let mut lines = Vec::new();
+        for mut line in self.lines.iter().cloned() {
+            let Some(node) = line["node"].as_str() else { continue };
+            line["time"] = (line["time"].as_u64().unwrap() + ms_ahead(node)).into();
+
+            let fields = line.as_object_mut().unwrap();
+            for name in NEED_ONE_CLOCK.iter().chain(omitted) {
+                fields.remove(*name);
+            }
+            if !fields.contains_key("message") && fields["kind"] == "deliver" {
+                fields.remove("kind");
+            }
+            lines.push(line);
+        }
+        Run { header: self.header.clone(), lines, commands: BTreeSet::new() }
+    }
 }
 
 fn judged(files: &[(String, String)], options: &[&str]) -> (Option<i32>, Value) {
@@ -162,7 +195,8 @@ fn assert_not_convicted(files: &[(String, String)], case: &str) -> Option<i32> {
     status
 }
 
-/// Splits a run with this option in two ways, and joins it with another. Returns its commands.
+/// Splits a run with this option in two ways, joins it with another, and gives its nodes different clocks. Returns its
+/// commands.
 fn check_run(seed: u64, option: &str, options: &[String]) -> BTreeSet<&'static str> {
     let mut rng = Rng(seed);
     let chosen = [option, &options[rng.below(options.len())]];
@@ -175,17 +209,44 @@ fn check_run(seed: u64, option: &str, options: &[String]) -> BTreeSet<&'static s
     let halves = run.files(|index, _| format!("part-{}", u8::from(index >= cut)));
     assert_not_convicted(&halves, &case("two parts"));
 
-    let by_node = run.files(|_, line| {
-        let node = line["node"].as_str().or(line["message"]["to"].as_str());
-        node.unwrap_or("n1").into()
-    });
-    assert_not_convicted(&by_node, &case("a file for each node"));
+    assert_not_convicted(&run.by_node(), &case("a file for each node"));
 
     let joined = [run.whole("first"), Run::random(&chosen, &mut rng).whole("second")].concat();
     if assert_not_convicted(&joined, &case("two runs")) == Some(0) {
         assert_eq!(judged(&joined, &["--accept", "one-run"]).0, Some(0), "{}", case("as one run"));
     }
+
+    for omitted in OMISSIONS {
+        let clocks = [(); 6].map(|()| rng.one_of(&[0, 40, 90_000, 3_600_000]));
+        let logged = run.logged_by_nodes(omitted, |node| clocks[node.parse::<NodeId>().unwrap().index()]);
+        assert_not_convicted(&logged.by_node(), &case(&format!("clocks {clocks:?}, without {omitted:?}")));
+    }
     run.commands
+}
+
+#[test]
+fn a_slow_clock_does_not_put_a_commit_before_an_earlier_election() {
+    let script = ["timeout n1", "settle", "timeout n2", "settle", "write n2 x=1", "settle"];
+    let run = Run::scripted(&[], &script);
+    for omitted in OMISSIONS {
+        let logged = run.logged_by_nodes(omitted, |node| if node == "n2" { 0 } else { 90_000 });
+        assert_eq!(judged(&logged.by_node(), &[]).0, Some(0), "without {omitted:?}");
+    }
+}
+
+#[test]
+fn an_entry_that_a_majority_has_lost_violates_durability_even_with_a_slow_clock() {
+    let commit = ["timeout n1", "settle", "timeout n2", "settle", "write n2 x=1", "settle", "kill n2"];
+    let loss =
+        ["kill n1", "kill n3", "wipe n1", "wipe n3", "restart n1", "restart n3", "timeout n3", "settle"];
+    let run = Run::scripted(&[], &[&commit[..], &loss].concat());
+
+    for ms_ahead in [0, 90_000] {
+        let logged = run.logged_by_nodes(&[], |node| if node == "n2" { 0 } else { ms_ahead });
+        let (_, report) = judged(&logged.by_node(), &[]);
+        let mut broken = report["broken"].as_array().unwrap().iter();
+        assert!(broken.any(|violation| violation["guarantee"] == "durability"), "{ms_ahead}: {report:#}");
+    }
 }
 
 #[test]

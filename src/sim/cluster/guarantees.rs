@@ -39,7 +39,14 @@ impl<P: Protocol> Cluster<P> {
             read_other_nodes.set(true);
             self.nodes.iter().filter(|host| host.id != after.id).map(|host| host.facts(&self.names)).collect()
         };
-        let change = NodeChange { event, quorum: self.config.quorum(), before, after, others: &others };
+        let change = NodeChange {
+            event,
+            quorum: self.config.quorum(),
+            before,
+            after,
+            others: &others,
+            are_others_simultaneous: self.recording.is_none(),
+        };
 
         (P::PROFILE.record_change)(&mut self.safety, &change);
         let guarantees = self.checkable_guarantees();

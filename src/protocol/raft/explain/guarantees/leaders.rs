@@ -33,9 +33,8 @@ pub(super) fn have_acknowledged_entries(
     change: &NodeChange<'_>,
     history: &SafetyHistory,
 ) -> Option<ViolationValues> {
-    let recorded = raft_record(history);
-    check_affected_leaders(change, Required::Acknowledged, recorded)
-        .or_else(|| entry_lost_with_disks(change, recorded))
+    check_affected_leaders(change, Required::Acknowledged, raft_record(history))
+        .or_else(|| entry_lost_with_disks(change, history))
 }
 
 /// Whether a step has made its server the leader of a term.
@@ -101,7 +100,7 @@ fn missing_committed_entry(leader: &Raft, recorded: &RaftRecord) -> Option<Viola
 
 /// After disks are lost, terms can repeat. A new leader must then still have the entries acknowledged in its own term.
 /// It must also have those of later terms, unless a majority still has them and so will elect another leader.
-fn entry_lost_with_disks(change: &NodeChange<'_>, recorded: &RaftRecord) -> Option<ViolationValues> {
+fn entry_lost_with_disks(change: &NodeChange<'_>, history: &SafetyHistory) -> Option<ViolationValues> {
     let (before, after) = change.states_as::<Raft>();
     if !is_new_leader(before, after) {
         return None;
@@ -109,11 +108,25 @@ fn entry_lost_with_disks(change: &NodeChange<'_>, recorded: &RaftRecord) -> Opti
 
     // The nodes are collected only if an entry is missing, which is rare.
     let mut nodes: Option<Vec<NodeFacts>> = None;
+    let is_retained = |index, entry: &Entry| {
+        may_reach_majority_in_later_lines(change, history, index, entry)
+            || is_on_majority(nodes.get_or_insert_with(|| all_nodes(change)), index, entry)
+    };
+
     let (index, entry) =
-        recorded.lost_from_same_or_later_term(&after.disk.log, after.term(), |index, entry| {
-            is_on_majority(nodes.get_or_insert_with(|| all_nodes(change)), index, entry)
-        })?;
+        raft_record(history).lost_from_same_or_later_term(&after.disk.log, after.term(), is_retained)?;
     Some(missing_entry_values(after, index, entry))
+}
+
+/// Whether the nodes of a recorded run may lack an entry only because their lines that store it have not been read yet.
+/// Once a majority has been seen to store it, a node's own lines show the loss, whatever the clocks say.
+fn may_reach_majority_in_later_lines(
+    change: &NodeChange<'_>,
+    history: &SafetyHistory,
+    index: u64,
+    entry: &Entry,
+) -> bool {
+    !change.are_others_simultaneous && history.replication.committed.entry(index) != Some(entry)
 }
 
 /// All nodes after a step, including the one that took it.
