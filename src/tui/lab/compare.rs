@@ -31,11 +31,10 @@ impl Lab {
             let key = if copies_timeouts { "versus.opened-with-timeouts" } else { "versus.opened" };
             self.notice = Some(Notice::Info(key.into()));
         }
-        if let Err(error) = self.run.compare_with(other) {
+        if let Err(error) = self.change_run(|editor| editor.compare_with(other)) {
             return self.refuse(error);
         }
 
-        self.follow_trails();
         if self.run.compared_run().is_some() {
             self.search = None;
             self.panes.show_sequence(false);
@@ -46,8 +45,8 @@ impl Lab {
 
     /// Begins a run of Raft, with Multi-Paxos beside it.
     pub(crate) fn compare_protocols(&mut self) -> Result<(), Diagnostic> {
-        self.run.edit().begin_run(first_setup()?)?;
-        self.refresh();
+        let setup = first_setup()?;
+        self.change_run(|editor| editor.attempt(|editor| editor.begin_run(setup)))?;
         self.compare(Some(OtherRun::SameFaults(Variation::Protocol)));
         Ok(())
     }

@@ -22,7 +22,7 @@ impl Lab {
         for request in requests {
             match request {
                 PaneRequest::Focus(pane) => self.focus(pane),
-                PaneRequest::ScrollTo { pane, offset } => self.scroll_to(pane, offset),
+                PaneRequest::ScrollTo { pane, offset } => self.panes.scroll_to(pane, offset),
                 PaneRequest::Notify(text) => self.notice = Some(Notice::Info(text)),
                 PaneRequest::Refuse(why) => self.refuse(why),
                 PaneRequest::Run(command) => self.run_command(command),
@@ -72,7 +72,7 @@ impl Lab {
         match pane {
             Pane::Timeline => self.carry_out(timeline::move_through_history(by, &self.run)),
             // The logs are scrolled from their newest entry backward.
-            Pane::Nodes => self.scroll(pane, -by, hit_map),
+            Pane::Nodes => self.scroll_logs(-by, hit_map),
             Pane::Explanation | Pane::Guarantees | Pane::Clients | Pane::Printed => {
                 self.move_selection(pane, by * NOTCH, hit_map);
             }
@@ -134,9 +134,9 @@ impl Lab {
     /// Moves through the headings of the node table. The last one is that of the logs, and there the logs scroll.
     fn move_in_table(&mut self, by: isize, hit_map: &HitMap) {
         let logs_heading = self.run.cache().overview.table.columns.len();
-        let can_scroll = by > 0 || self.panes.scroll(Pane::Nodes) > 0;
+        let can_scroll = by > 0 || self.run.log_scroll() > 0;
         if self.panes.selected_heading() == logs_heading && can_scroll {
-            self.scroll(Pane::Nodes, by, hit_map);
+            self.scroll_logs(by, hit_map);
         } else {
             self.panes.select_heading(step_clamped(self.panes.selected_heading(), by, logs_heading + 1));
         }
@@ -146,11 +146,9 @@ impl Lab {
         self.carry_out([PaneRequest::scroll(pane, by, &self.panes, hit_map)]);
     }
 
-    fn scroll_to(&mut self, pane: Pane, offset: usize) {
-        self.panes.scroll_to(pane, offset);
-        if pane == Pane::Nodes {
-            self.run.update_overview(offset);
-        }
+    fn scroll_logs(&mut self, by: isize, hit_map: &HitMap) {
+        let offset = step_clamped(self.run.log_scroll(), by, hit_map.max_scroll(Pane::Nodes) + 1);
+        self.change_run(|editor| editor.scroll_logs_to(offset));
     }
 
     /// Focuses a pane, and selects something in it.

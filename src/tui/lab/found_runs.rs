@@ -2,6 +2,8 @@
 
 use super::keys::actions::{ActionResult, allow_if, require_focus, unless_in_mission};
 use super::panes::Pane;
+use super::run::editor::RunEditor;
+use super::story::BugStory;
 use super::story::keys::advance_bug_story;
 use super::{Lab, Notice};
 use crate::model::UiText;
@@ -10,10 +12,18 @@ use crate::sim::history::MomentId;
 use crate::sim::script::ScriptCommand;
 use crate::tui::action::LabCommand;
 
+/// A branch with a found run.
+struct FoundBranch {
+    name: String,
+    start: MomentId,
+    /// Whether it has become a story. The run is then still at its end.
+    is_story: bool,
+}
+
 impl Lab {
     /// Plays commands in a new branch from the step `start`, and returns to that step.
     pub fn play_in_new_branch(&mut self, start: MomentId, commands: &[ScriptCommand]) {
-        self.play_and_announce(start, commands, "notice.found");
+        self.play_and_announce(commands, "notice.found", |editor| record_branch(editor, start, commands));
     }
 
     /// Runs the commands that begin a new run, and plays the others in a branch of it.
@@ -21,42 +31,65 @@ impl Lab {
         if let Some(refusal) = self.run.mode.why_any_forbidden(&setup) {
             return self.refuse(refusal);
         }
-        for command in setup {
-            if let Err(stop) = self.run.edit().run(command) {
-                return self.refuse(stop);
-            }
-        }
 
-        self.play_and_announce(self.run.session().history().cursor(), commands, "outlook.found-in-new-run");
+        self.play_and_announce(commands, "outlook.found-in-new-run", |editor| {
+            for command in setup {
+                editor.run(command)?;
+            }
+            record_branch(editor, editor.session().history().cursor(), commands)
+        });
     }
 
-    /// Like [`Self::play_in_new_branch`], with the catalog key of the notice that names the branch.
-    fn play_and_announce(&mut self, start: MomentId, commands: &[ScriptCommand], notice_key: &'static str) {
+    /// Records a branch with these commands, unless the lesson forbids one. The notice with this catalog key names it.
+    fn play_and_announce(
+        &mut self,
+        commands: &[ScriptCommand],
+        notice_key: &'static str,
+        record: impl FnOnce(&mut RunEditor<'_>) -> Result<FoundBranch, CommandError>,
+    ) {
         if let Some(refusal) = self.run.mode.why_any_forbidden(commands) {
             return self.refuse(refusal);
         }
-        match self.record_branch(start, commands) {
-            Ok(name) => {
-                let text = UiText::plain(notice_key).with("name", name).with("count", commands.len());
+
+        let (recorded, change) = match self.run.change(record) {
+            (Ok(branch), change) if branch.is_story => {
+                self.follow(change);
+                self.run.change(|editor| editor.run(ScriptCommand::Goto(branch.start as u64)).map(|_| branch))
+            }
+            at_start => at_start,
+        };
+
+        match recorded {
+            Ok(branch) => {
+                let text = UiText::plain(notice_key).with("name", branch.name).with("count", commands.len());
                 self.notice = Some(Notice::Info(text));
             }
             Err(stop) => self.refuse(stop),
         }
-        self.refresh();
+        self.follow(change);
+    }
+}
+
+/// Runs commands in a new branch from `start`. Goes back there, unless they make a story, which is opened at its end.
+fn record_branch(
+    editor: &mut RunEditor<'_>,
+    start: MomentId,
+    commands: &[ScriptCommand],
+) -> Result<FoundBranch, CommandError> {
+    editor.run(ScriptCommand::Goto(start as u64))?;
+    let name = editor.begin_branch(FOUND_BRANCH);
+    for command in commands {
+        editor.run(command.clone())?;
     }
 
-    /// Runs commands in a new branch from `start`, and goes back there. Returns the name of the branch.
-    fn record_branch(&mut self, start: MomentId, commands: &[ScriptCommand]) -> Result<String, CommandError> {
-        self.run.edit().run(ScriptCommand::Goto(start as u64))?;
-        let name = self.run.edit().begin_branch(FOUND_BRANCH);
-
-        for command in commands {
-            self.run.edit().run(command.clone())?;
-        }
-        self.show_violation_as_story();
-        self.run.edit().run(ScriptCommand::Goto(start as u64))?;
-        Ok(name)
+    let story = BugStory::of_violation(editor.run_with_earlier_facts());
+    let is_story = story.is_some();
+    if let Some(story) = story {
+        editor.set_bug_story(story);
+    } else {
+        editor.run(ScriptCommand::Goto(start as u64))?;
     }
+    Ok(FoundBranch { name, start, is_story })
 }
 
 /// What `enter` does to play the run that a search, a verdict or the selected outcome leads to.

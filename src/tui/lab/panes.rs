@@ -141,7 +141,7 @@ pub struct Panes {
     side_pane: Option<Pane>,
     /// Whether the side pane also covers the map.
     zoomed: bool,
-    /// Scroll offsets in rows. For the logs, in entries before the newest.
+    /// Scroll offsets in rows.
     scrolled: [usize; Pane::Printed as usize + 1],
     /// The name of the view in `Pane::Printed`.
     printed_view: &'static str,

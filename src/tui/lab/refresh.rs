@@ -1,34 +1,53 @@
-//! Brings the lab up to date after its session has changed: first the run, and then what is selected and open.
+//! Brings what is selected and open up to date after a [change](super::run::change) of the run.
 
 use super::Lab;
 use super::panes::Pane;
 use super::picture::map;
+use super::run::change::{RunChange, StepChange};
+use super::run::editor::RunEditor;
 use super::run::narration::ReachedBy;
 use crate::i18n::Language;
 use crate::model::{Event, NodeId};
 use crate::sim::history::timeline::Timeline;
 
 impl Lab {
-    /// Updates everything that depends on the current step. The selection stays if possible.
-    pub fn refresh(&mut self) {
-        self.refresh_after(ReachedBy::Command(self.run.cache().moment));
+    /// Changes the run, and lets the rest of the lab follow.
+    pub(crate) fn change_run<T>(&mut self, edit: impl FnOnce(&mut RunEditor<'_>) -> T) -> T {
+        let (result, change) = self.run.change(edit);
+        self.follow(change);
+        result
     }
 
-    pub(super) fn refresh_after(&mut self, arrival: ReachedBy) {
-        if self.run.is_in_other_run() {
+    /// Computes everything about the current step again. The selection stays if possible.
+    pub fn refresh(&mut self) {
+        self.change_run(|editor| editor.refresh());
+    }
+
+    /// Follows a change of the run. A notice that is set before this gives way to the end of a comparison.
+    pub(super) fn follow(&mut self, change: RunChange) {
+        if change.step.is_some_and(|step| step.is_other_run) {
             self.reset_for_new_run();
         }
-        self.end_transition_if_stale();
+        if let Some(error) = change.comparison_error {
+            self.refuse(error);
+        }
+        if change.has_new_trails {
+            self.measure_lanes();
+        }
+        if let Some(step) = change.step {
+            self.follow_step(step);
+        }
+    }
 
-        let progress = self.run.catch_up(arrival, self.panes.scroll(Pane::Nodes));
-        if let Some(branch) = progress.abandoned_branch.filter(|_| self.notice.is_none()) {
+    fn follow_step(&mut self, step: StepChange) {
+        self.end_transition_if_stale();
+        if let Some(branch) = step.abandoned_branch.filter(|_| self.notice.is_none()) {
             self.notice = Some(self.future_kept_notice(branch));
         }
-        if progress.has_step_changed {
+        if step.is_other_step {
             self.algorithm.follow_step(&self.run);
         }
 
-        self.follow_trails();
         self.explanation.reset(&self.run);
         // Finding the links takes replays, which would slow down playback and long commands.
         if self.panes.focus() == Pane::Explanation && !self.playback.playing && !self.is_command_running() {
@@ -71,19 +90,10 @@ impl Lab {
 
         self.playback.reset();
         self.panes.select_heading(0);
-        self.panes.reset_scroll(Pane::Nodes);
         self.selection.is_node_chosen_by_user = false;
         self.selection.is_node_restarted = false;
         self.selection.node = NodeId::default();
         self.focus(Pane::InFlight);
-    }
-
-    /// Updates the compared run, and measures the lanes. Call this after the run has updated its trail.
-    pub(super) fn follow_trails(&mut self) {
-        if let Err(stop) = self.run.update_compared_run() {
-            self.refuse(stop);
-        }
-        self.measure_lanes();
     }
 
     pub(super) fn measure_lanes(&mut self) {
@@ -110,7 +120,7 @@ impl Lab {
         // A trace opens at the one step that its verdict is about.
         if (has_loss || (has_news && steps > 1)) && self.run.session().setup().recording.is_none() {
             let from = timeline.moment_id(before_phase).unwrap_or_default();
-            self.refresh_after(ReachedBy::Phase { from, steps: steps as usize });
+            self.change_run(|editor| editor.narrate_as(ReachedBy::Phase { from, steps: steps as usize }));
         }
     }
 

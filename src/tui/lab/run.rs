@@ -15,6 +15,7 @@ use crate::sim::history::MomentId;
 use crate::sim::{Simulation, Step};
 use crate::storage::journal::Journal;
 use cache::Cache;
+use change::RunChange;
 use compared::ComparedRun;
 use narration::KeyNarration;
 use std::sync::Arc;
@@ -22,8 +23,9 @@ use undo::UndoStack;
 
 pub mod cache;
 pub(crate) mod captions;
+pub mod change;
 pub(super) mod compared;
-pub mod editor;
+pub(super) mod editor;
 pub(super) mod held_lanes;
 mod idle;
 pub(crate) mod narration;
@@ -32,20 +34,23 @@ mod past_keys;
 pub(crate) mod pending;
 pub mod requests;
 mod rewind;
+pub(super) mod step_copy;
 mod stories;
 pub(super) mod trail;
 pub(super) mod undo;
 
 /// A session with everything that is derived from its current step, so that drawing a frame needs no replay.
 ///
-/// The session changes only through [`LabRun::edit`], and the rest follows it in [`LabRun::catch_up`]. The public fields
-/// are the journal and the lab's notes about the run, which are not derived from the session.
+/// Both change together, in [`LabRun::change`]. The public fields are the journal and the lab's notes about the run,
+/// which are not derived from the session.
 #[derive(Debug)]
 pub struct LabRun {
     session: Session,
     /// The state of the cluster at the current step.
     facts: Arc<Facts>,
     cache: Cache,
+    /// How many entries before the newest the table ends. The cache has only the part of the logs that is in view.
+    log_scroll: usize,
     /// The trail of the whole run.
     trail: Trail,
     compared_run: Option<ComparedRun>,
@@ -66,10 +71,12 @@ pub struct LabRun {
 }
 
 impl LabRun {
-    pub(super) fn new(session: Session, journal: Journal) -> LabRun {
+    /// Opens a run at the current step of a session, which is its first change.
+    pub(super) fn open(session: Session, journal: Journal) -> (LabRun, RunChange) {
         let facts = Arc::new(session.facts());
         let mut run = LabRun {
             cache: Cache::new(&session, &facts),
+            log_scroll: 0,
             trail: Trail::for_lab(session.history(), 0).drawing_all_arrivals_after(0),
             compared_run: None,
             undo_stack: UndoStack::new(session.history()),
@@ -85,9 +92,9 @@ impl LabRun {
             facts,
         };
 
-        run.follow_history(KeyNarration::of_latest_news(run.session.history(), 0), None, 0);
-        run.update_trail();
-        run
+        run.follow_history(KeyNarration::of_latest_news(run.session.history(), 0), None);
+        let ((), change) = run.change(|editor| editor.outdated.trails = true);
+        (run, change)
     }
 
     pub fn session(&self) -> &Session {
@@ -105,6 +112,11 @@ impl LabRun {
 
     pub fn cache(&self) -> &Cache {
         &self.cache
+    }
+
+    /// How many entries before the newest the table ends.
+    pub(crate) fn log_scroll(&self) -> usize {
+        self.log_scroll
     }
 
     /// Identifies the current step across runs: its moment, and the number of runs that the session has started.

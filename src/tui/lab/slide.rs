@@ -25,7 +25,8 @@ pub fn open(session: Session) -> Lab {
 
 /// Catches up with the session, which has taken this many steps in the same run. Only their rows are bright.
 pub fn refresh(lab: &mut Lab, steps: usize) {
-    lab.refresh_after(ReachedBy::Phase { from: lab.run.cache().moment, steps });
+    let from = lab.run.cache().moment;
+    lab.change_run(|editor| editor.narrate_as(ReachedBy::Phase { from, steps }));
 }
 
 /// Replays the next phase within this many recorded steps, as `→` does. Returns the number of its steps, without the
@@ -33,16 +34,16 @@ pub fn refresh(lab: &mut Lab, steps: usize) {
 pub fn replay_phase(lab: &mut Lab, recorded: u64) -> Result<usize, CommandError> {
     let mut plan = lab.run.session().plan_phase(recorded);
     stop_at_drops(&mut plan);
-    lab.run
-        .edit()
-        .without_journal()
-        .run(ScriptCommand::Forward(plan.steps.len().max(1) as u64), &mut |_| {})?;
-
     let steps = &plan.steps[plan.phase_start.unwrap_or(0)..];
-    let timeline = Timeline::of(lab.run.session().history());
-    let from = timeline.moment_id(timeline.current_step_number() - steps.len() as u64).unwrap_or_default();
-    lab.show_phase(from, steps);
-    Ok(steps.len())
+
+    lab.change_run(|editor| {
+        editor.run(ScriptCommand::Forward(plan.steps.len().max(1) as u64))?;
+        let timeline = Timeline::of(editor.session().history());
+        let from =
+            timeline.moment_id(timeline.current_step_number() - steps.len() as u64).unwrap_or_default();
+        editor.narrate_phase(from, steps);
+        Ok(steps.len())
+    })
 }
 
 /// Ends a plan with the first messages that the user has dropped, if it would pass over them.

@@ -16,6 +16,7 @@ use trial::BugTrial;
 
 pub mod featured;
 pub(super) mod keys;
+mod of_run;
 pub(super) mod trial;
 mod update;
 pub(super) mod view;

@@ -24,7 +24,7 @@ pub fn open_from_lesson(state: &mut State) {
     let session = learners_run.unwrap_or_else(|| screen.runner.copy_of_run());
     let mut lab = Lab::without_journal(session);
     if is_turn {
-        lab.run.begin_exercise(Task::of(&screen.runner));
+        lab.change_run(|editor| editor.begin_exercise(Task::of(&screen.runner)));
     } else {
         lab.notice = Some(Notice::Info(UiText::plain("notice.unrecorded")));
     }

@@ -70,8 +70,9 @@ impl Lab {
         match planned.kind {
             PlaybackMoveKind::Write(write) => {
                 self.playback.has_let_timer_go_first = false;
-                self.take_step(write.into());
-                self.refresh();
+                if let Err(stop) = self.change_run(|editor| editor.run(write.into())) {
+                    self.refuse(stop);
+                }
             }
             PlaybackMoveKind::Phase(plan) => self.play_plan(&plan),
             PlaybackMoveKind::UnexplainedPhase { plan, more_to_follow } => {
@@ -82,13 +83,15 @@ impl Lab {
     }
 
     fn play_plan(&mut self, plan: &PhasePlan) {
-        match (self.apply_plan(plan), plan.phase_start) {
-            (Ok(()), Some(start)) => self.show_phase(self.run.cache().moment, &plan.steps[start..]),
-            (Ok(()), None) => self.refresh_after(ReachedBy::PlaybackHeartbeats),
-            (Err(stop), _) => {
-                self.refresh();
-                self.refuse(stop);
-            }
+        let from = self.run.cache().moment;
+        let played = self.change_run(|editor| {
+            editor.follow_plan(plan).map(|()| match plan.phase_start {
+                Some(start) => editor.narrate_phase(from, &plan.steps[start..]),
+                None => editor.narrate_as(ReachedBy::PlaybackHeartbeats),
+            })
+        });
+        if let Err(stop) = played {
+            self.refuse(stop);
         }
     }
 }

@@ -7,9 +7,8 @@
 use super::flight_animation::FlightAnimation;
 use crate::model::{Event, UiText};
 use crate::sim::history::MomentId;
-use crate::tui::lab::panes::Pane;
 use crate::tui::lab::picture::map;
-use crate::tui::lab::run::cache::StepCopy;
+use crate::tui::lab::run::step_copy::StepCopy;
 use crate::tui::lab::selection::Selection;
 use crate::tui::lab::{Lab, Notice};
 use std::mem::swap;
@@ -143,7 +142,7 @@ impl Lab {
         self.swap_view(&mut transition.view);
 
         let (end, _) = transition.target;
-        self.run.advance_step_copy(narration, end, self.panes.scroll(Pane::Nodes));
+        self.run.advance_step_copy(narration, end);
         self.playback.flight_animation = self.flight_animation_of(transition);
         self.hold_lanes(transition);
 
@@ -170,9 +169,9 @@ impl Lab {
         }
         let lost =
             events.filter(|event| matches!(event, Event::Drop(_))).filter_map(Event::message).collect();
-        self.run.freeze_lane_rows(map::lanes_to_hold(&self.run, &self.selection, lost));
-        if !past.is_empty() {
-            self.run.update_trail();
+        let has_taken_step = !past.is_empty();
+        self.run.freeze_lane_rows(map::lanes_to_hold(&self.run, &self.selection, lost), has_taken_step);
+        if has_taken_step {
             self.measure_lanes();
         }
     }

@@ -5,6 +5,8 @@
 //! shown until now are reused as the state before it. The *overview* is the round tracker and the node table.
 
 use super::LabRun;
+use super::change::StepChange;
+use super::editor::RunEditor;
 use super::held_lanes::FrozenLaneRows;
 use super::narration::{KeyNarration, ReachedBy};
 use crate::diagram::contents::ShownMessage;
@@ -17,14 +19,13 @@ use crate::model::{DiagramPosition, Facts, MessageId, UiText};
 use crate::session::Session;
 use crate::session::clients::attempts::{self, AttemptRow};
 use crate::sim::history::MomentId;
-use crate::sim::history::bookmark::HistoryPosition;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// The number of attempts from which the clients above the cards are chosen.
 const RECENT_ATTEMPTS: usize = 8;
 
-/// What [`LabRun::catch_up`] has computed from the current step.
+/// What [`LabRun::change`] has computed from the current step.
 #[derive(Clone, Debug)]
 pub struct Cache {
     /// The number of runs that the session had started. A change means a new run.
@@ -87,50 +88,29 @@ impl Cache {
     }
 }
 
-/// What the run has found when it caught up with its session.
-pub(crate) struct CatchUpResult {
-    /// Whether the current step is another one.
-    pub has_step_changed: bool,
-    /// The index of the branch whose recorded steps a new branch has left behind.
-    pub abandoned_branch: Option<usize>,
-}
-
-/// A copy of the run's state at one step, which a transition takes through the later ones.
-#[derive(Debug)]
-pub(crate) struct StepCopy {
-    pub position: HistoryPosition,
-    facts: Arc<Facts>,
-    cache: Cache,
-}
-
-impl StepCopy {
-    pub fn moment(&self) -> MomentId {
-        self.cache.moment
+impl RunEditor<'_> {
+    /// Lets the table end this many entries before the newest.
+    pub(crate) fn scroll_logs_to(&mut self, offset: usize) {
+        self.run.log_scroll = offset;
+        self.outdated.overview = true;
     }
 }
 
 impl LabRun {
-    /// Whether the session has begun or switched to another run than the one in the cache.
-    pub(crate) fn is_in_other_run(&self) -> bool {
-        self.cache.runs_started != self.session.run_generation()
-    }
-
-    /// Brings the facts, the cache and the trail to the session's current step. The node table is scrolled back by
-    /// `table_scroll` entries.
-    pub(crate) fn catch_up(&mut self, arrival: ReachedBy, table_scroll: usize) -> CatchUpResult {
-        let is_same_run = !self.is_in_other_run();
-        if !is_same_run {
+    /// Brings the facts and the cache to the session's current step.
+    pub(super) fn catch_up(&mut self, reached_by: ReachedBy) -> StepChange {
+        let is_other_run = self.cache.runs_started != self.session.run_generation();
+        if is_other_run {
             self.forget_earlier_run();
         }
         let abandoned_branch = self.follow_branches();
 
         let earlier_facts = std::mem::replace(&mut self.facts, Arc::new(self.session.facts()));
-        let is_comparable = is_same_run && earlier_facts.nodes.len() == self.facts.nodes.len();
+        let is_comparable = !is_other_run && earlier_facts.nodes.len() == self.facts.nodes.len();
         let earlier_facts = is_comparable.then_some(earlier_facts);
-        let has_step_changed = self.cache.moment != self.session.history().cursor();
-        self.follow_history(self.narrate(arrival, earlier_facts.as_deref()), earlier_facts, table_scroll);
-        self.update_trail();
-        CatchUpResult { has_step_changed, abandoned_branch }
+        let is_other_step = self.cache.moment != self.session.history().cursor();
+        self.follow_history(self.narrate(reached_by, earlier_facts.as_deref()), earlier_facts);
+        StepChange { is_other_run, is_other_step, abandoned_branch }
     }
 
     fn forget_earlier_run(&mut self) {
@@ -138,39 +118,9 @@ impl LabRun {
         self.find_story();
         self.reset_trail();
         self.compared_run = None;
+        self.log_scroll = 0;
         self.phases = Default::default();
         self.forget_shown_branches();
-    }
-
-    pub(crate) fn copy_step(&self) -> StepCopy {
-        StepCopy {
-            position: HistoryPosition::of(self.session.history()),
-            facts: self.facts.clone(),
-            cache: self.cache.clone(),
-        }
-    }
-
-    /// Exchanges the current step with a copy. A second call takes that back.
-    pub(crate) fn swap_step(&mut self, step: &mut StepCopy) {
-        self.session.swap_position(&mut step.position);
-        std::mem::swap(&mut self.facts, &mut step.facts);
-        std::mem::swap(&mut self.cache, &mut step.cache);
-    }
-
-    /// Brings a copy that is swapped in up to its position, on the way to the step `end` that the narration is about.
-    pub(crate) fn advance_step_copy(&mut self, narration: KeyNarration, end: MomentId, table_scroll: usize) {
-        self.cache.transition_end = Some(end);
-        if self.cache.moment == self.session.history().cursor() {
-            self.cache.narration = narration;
-        } else {
-            let earlier_facts = std::mem::replace(&mut self.facts, Arc::new(self.session.facts()));
-            self.follow_history(narration, Some(earlier_facts), table_scroll);
-        }
-    }
-
-    /// Keeps the rows of the lanes in that copy.
-    pub(crate) fn freeze_lane_rows(&mut self, lanes: FrozenLaneRows) {
-        self.cache.frozen_lane_rows = Some(lanes);
     }
 
     /// Lets a test forge a screen, to see that a check rejects it.
@@ -181,12 +131,7 @@ impl LabRun {
 
     /// Updates what is derived from the facts and the past. `earlier_facts` are those that were shown until now. After a
     /// move forward, they save a replay.
-    pub(super) fn follow_history(
-        &mut self,
-        narration: KeyNarration,
-        earlier_facts: Option<Arc<Facts>>,
-        table_scroll: usize,
-    ) {
+    pub(super) fn follow_history(&mut self, narration: KeyNarration, earlier_facts: Option<Arc<Facts>>) {
         let history = self.session.history();
         let cursor = history.cursor();
         let is_next_step = history.moment(cursor).is_some_and(|moment| moment.parent == self.cache.moment);
@@ -218,7 +163,7 @@ impl LabRun {
             if has_advanced { std::mem::take(&mut self.cache.diagram.messages) } else { Vec::new() };
         self.cache.diagram = map_diagram_reusing_labels(&self.facts, known_messages);
         self.cache.overview =
-            self.current_overview(began_at_shown_step.then_some(&self.cache.overview.table), table_scroll);
+            self.current_overview(began_at_shown_step.then_some(&self.cache.overview.table));
         self.update_fates();
     }
 
@@ -241,17 +186,17 @@ impl LabRun {
     }
 
     /// Recomputes the tracker and the table, for the position to which the table is scrolled.
-    pub(crate) fn update_overview(&mut self, table_scroll: usize) {
-        self.cache.overview = self.current_overview(None, table_scroll);
+    pub(super) fn update_overview(&mut self) {
+        self.cache.overview = self.current_overview(None);
         self.update_fates();
     }
 
     /// The overview of the current step. `table_before` is the table before the last key, if that is at hand.
-    fn current_overview(&self, table_before: Option<&NodeTable>, table_scroll: usize) -> Arc<Overview> {
+    fn current_overview(&self, table_before: Option<&NodeTable>) -> Arc<Overview> {
         // The table is scrolled back from its newest entry. Without scrolling, the overview chooses which entry to show.
-        let scroll = table_scroll as u64;
+        let scroll = self.log_scroll as u64;
         let after_last_entry = self.cache.overview.table.grid.len + 1;
-        let focus = if scroll > 0 { Some(after_last_entry.saturating_sub(scroll)) } else { None };
+        let anchor = if scroll > 0 { Some(after_last_entry.saturating_sub(scroll)) } else { None };
 
         let before =
             self.cache.facts_before_key.as_deref().map(|facts| EarlierState { facts, table: table_before });
@@ -261,7 +206,7 @@ impl LabRun {
             &self.cache.recent_messages,
             before,
             &self.facts,
-            focus,
+            anchor,
             self.explained_message(),
         );
 
@@ -272,7 +217,7 @@ impl LabRun {
     }
 
     /// Updates the list of requests and marks doomed entries and rivals. Call this after recomputing the overview.
-    pub(super) fn update_fates(&mut self) {
+    fn update_fates(&mut self) {
         let fates = self.session.fates(&self.facts);
         self.cache.client_requests = attempts::latest_attempts(&self.facts, &fates, RECENT_ATTEMPTS);
         fates.mark_doomed_and_lost(Arc::make_mut(&mut self.cache.overview));

@@ -2,6 +2,7 @@
 
 use super::LabRun;
 use super::cache::{map_diagram, map_visibility};
+use super::editor::RunEditor;
 use crate::diagram::trail::Trail;
 use crate::diagram::trail::shown::{TrailContext, TrailRow};
 use crate::diagram::trail::unfolding::FoldedFutileAttempt;
@@ -33,17 +34,19 @@ pub(crate) struct ComparedRun {
     pub requests: Vec<AttemptRow>,
 }
 
+impl RunEditor<'_> {
+    /// Begins or ends a comparison. It is only a view, which is not resumed.
+    pub(crate) fn compare_with(&mut self, other: Option<OtherRun>) -> Result<(), Diagnostic> {
+        self.run.session.compare_for_drawing(other)?;
+        self.run.compared_run = None;
+        self.outdated.trails = true;
+        Ok(())
+    }
+}
+
 impl LabRun {
     pub(crate) fn compared_run(&self) -> Option<&ComparedRun> {
         self.compared_run.as_ref()
-    }
-
-    /// Begins or ends a comparison. [`LabRun::update_compared_run`] then makes its picture.
-    pub(crate) fn compare_with(&mut self, other: Option<OtherRun>) -> Result<(), Diagnostic> {
-        self.edit().compare_with(other)?;
-        self.compared_run = None;
-        self.update_trail();
-        Ok(())
     }
 
     /// The bug that only the other run has.
@@ -53,11 +56,12 @@ impl LabRun {
     }
 
     /// Brings the picture of the other run to the current step. If that is too much work, the comparison ends.
-    pub(crate) fn update_compared_run(&mut self) -> Result<(), CommandError> {
+    pub(super) fn update_compared_run(&mut self) -> Result<(), CommandError> {
         let earlier = self.compared_run.take();
         let Some(twin) = self.session.twin() else { return Ok(()) };
         if twin.has_excessive_workload() {
-            self.compare_with(None)?;
+            self.session.compare_for_drawing(None)?;
+            self.update_trail();
             return Err(UiText::plain("versus.too-much-work").into());
         }
 

@@ -1,21 +1,32 @@
 //! Whether the run is a [story](crate::tui::lab::story) or a [`BugTrial`], and how far it has come.
 
 use super::LabRun;
+use super::editor::RunEditor;
 use crate::model::{UiText, Violation};
 use crate::session::situations::{self, Situation};
 use crate::tui::lab::story::BugStory;
 use crate::tui::lab::story::featured::{self, FeaturedBug};
 use crate::tui::lab::story::trial::BugTrial;
 
-impl LabRun {
+impl RunEditor<'_> {
     /// Makes this the story of the current run, whose trail then keeps all rows.
     pub(crate) fn set_bug_story(&mut self, story: BugStory) {
-        self.stories.opened.retain(|earlier| earlier.run != story.run);
-        self.stories.opened.push(story);
-        self.find_story();
-        self.reset_trail();
+        self.run.stories.opened.retain(|earlier| earlier.run != story.run);
+        self.run.stories.opened.push(story);
+        self.run.find_story();
+        self.run.reset_trail();
+        self.refresh();
     }
 
+    /// Notes that the runs with the setup of this trial are that trial.
+    pub(crate) fn set_bug_trial(&mut self, trial: BugTrial) {
+        self.run.stories.trials.retain(|earlier| earlier.setup != trial.setup);
+        self.run.stories.trials.push(trial);
+        self.refresh();
+    }
+}
+
+impl LabRun {
     /// Looks up the story of a run that has just become the current one.
     pub(super) fn find_story(&mut self) {
         let run = self.session.run_name();

@@ -58,7 +58,7 @@ impl LabRun {
     }
 
     /// Brings the trail to the current step. The rest of the cache must be there already.
-    pub(crate) fn update_trail(&mut self) {
+    pub(super) fn update_trail(&mut self) {
         let history = self.session.history();
         let moment = history.cursor();
         let recent_after = history.depth(self.cache.narration.start_moment);

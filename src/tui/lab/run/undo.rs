@@ -7,7 +7,8 @@
 
 use super::LabRun;
 use super::captions::Captions;
-use super::narration::KeyNarration;
+use super::editor::RunEditor;
+use super::narration::{KeyNarration, ReachedBy};
 use crate::catalog::Setup;
 use crate::model::{Event, NodeId, UiText};
 use crate::session::{CommandError, Session};
@@ -98,11 +99,6 @@ impl ShownBranches {
 impl LabRun {
     pub(crate) fn has_key_to_undo(&self) -> bool {
         !self.undo_stack.undo_points.is_empty()
-    }
-
-    /// Keeps the commands of a run that the current key is about to replace.
-    pub(crate) fn keep_run_for_undo(&mut self) {
-        self.undo_stack.replaced_run.get_or_insert_with(|| self.session.commands());
     }
 
     pub(super) fn forget_shown_branches(&mut self) {
@@ -207,62 +203,6 @@ impl LabRun {
         }
     }
 
-    /// Takes the session back to an undo point.
-    pub(crate) fn return_to(&mut self, undo_point: &UndoPoint) -> Result<(), CommandError> {
-        let target = &undo_point.position;
-        if target.run != self.session.run_name() {
-            self.edit().run(ScriptCommand::SwitchBranch(target.run.clone()))?;
-        }
-        if target.setup != *self.session.setup() {
-            self.rebuild_run(undo_point)?;
-        }
-        if target.branch != self.branch_name() {
-            self.edit().run(ScriptCommand::SwitchBranch(target.branch.clone()))?;
-        }
-
-        self.edit().run(ScriptCommand::Goto(target.moment as u64))?;
-        self.withdraw_intervention(undo_point)?;
-        if target.time > self.session.now() {
-            self.edit().run(ScriptCommand::SetClock(target.time))?;
-        }
-        Ok(())
-    }
-
-    /// Brings back a run that the session has not kept, because it had no steps or was replayed with another node.
-    fn rebuild_run(&mut self, undo_point: &UndoPoint) -> Result<(), CommandError> {
-        self.edit().begin_run(undo_point.position.setup.clone())?;
-        for command in &undo_point.replaced_run_script {
-            self.edit().run(command.clone())?;
-        }
-
-        // The rebuilt run may have a new name.
-        let names = self.undo_stack.undo_points.iter_mut().map(|earlier| &mut earlier.position.run);
-        for name in names.filter(|name| **name == undo_point.position.run) {
-            *name = self.session.run_name();
-        }
-        Ok(())
-    }
-
-    /// Starts a branch if the next recorded step is the undone intervention. Earlier keys are then undone within it.
-    fn withdraw_intervention(&mut self, undo_point: &UndoPoint) -> Result<(), CommandError> {
-        let history = self.session.history();
-        let timeline = Timeline::of(history);
-        if !history.has_future()
-            || timeline.moment_id(timeline.current_step_number() + 1) != undo_point.intervention
-        {
-            return Ok(());
-        }
-
-        let (run, left) = (self.session.run_name(), self.branch_name());
-        let name = history.default_branch_name();
-        for UndoPoint { position, .. } in &mut self.undo_stack.undo_points {
-            if position.run == run && position.branch == left && position.setup == *self.session.setup() {
-                position.branch = name.clone();
-            }
-        }
-        self.edit().run(ScriptCommand::Branch(name)).map(drop)
-    }
-
     /// Notes a change of branch. If a new one has left recorded steps behind, returns the index of their branch.
     pub(super) fn follow_branches(&mut self) -> Option<usize> {
         let history = self.session.history();
@@ -286,6 +226,71 @@ impl LabRun {
 
     pub(crate) fn set_switched_branch(&mut self, has_switched: bool) {
         self.undo_stack.has_switched_branch = has_switched;
+    }
+}
+
+impl RunEditor<'_> {
+    /// Keeps the commands of a run that the current key is about to replace.
+    pub(crate) fn keep_run_for_undo(&mut self) {
+        self.run.undo_stack.replaced_run.get_or_insert_with(|| self.run.session.commands());
+    }
+
+    /// Takes the run back to an undo point, and to the words that it had there.
+    pub(crate) fn return_to(&mut self, undo_point: &UndoPoint) -> Result<(), CommandError> {
+        let target = &undo_point.position;
+        if target.run != self.run.session.run_name() {
+            self.run(ScriptCommand::SwitchBranch(target.run.clone()))?;
+        }
+        if target.setup != *self.run.session.setup() {
+            self.rebuild_run(undo_point)?;
+        }
+        if target.branch != self.run.branch_name() {
+            self.run(ScriptCommand::SwitchBranch(target.branch.clone()))?;
+        }
+
+        self.run(ScriptCommand::Goto(target.moment as u64))?;
+        self.withdraw_intervention(undo_point)?;
+        if target.time > self.run.session.now() {
+            self.run(ScriptCommand::SetClock(target.time))?;
+        }
+
+        self.narrate_as(ReachedBy::Return(undo_point.narration.clone()));
+        Ok(())
+    }
+
+    /// Brings back a run that the session has not kept, because it had no steps or was replayed with another node.
+    fn rebuild_run(&mut self, undo_point: &UndoPoint) -> Result<(), CommandError> {
+        self.begin_run(undo_point.position.setup.clone())?;
+        for command in &undo_point.replaced_run_script {
+            self.run(command.clone())?;
+        }
+
+        // The rebuilt run may have a new name.
+        let names = self.run.undo_stack.undo_points.iter_mut().map(|earlier| &mut earlier.position.run);
+        for name in names.filter(|name| **name == undo_point.position.run) {
+            *name = self.run.session.run_name();
+        }
+        Ok(())
+    }
+
+    /// Starts a branch if the next recorded step is the undone intervention. Earlier keys are then undone within it.
+    fn withdraw_intervention(&mut self, undo_point: &UndoPoint) -> Result<(), CommandError> {
+        let history = self.run.session.history();
+        let timeline = Timeline::of(history);
+        if !history.has_future()
+            || timeline.moment_id(timeline.current_step_number() + 1) != undo_point.intervention
+        {
+            return Ok(());
+        }
+
+        let (run, left) = (self.run.session.run_name(), self.run.branch_name());
+        let name = history.default_branch_name();
+        for UndoPoint { position, .. } in &mut self.run.undo_stack.undo_points {
+            if position.run == run && position.branch == left && position.setup == *self.run.session.setup() {
+                position.branch = name.clone();
+            }
+        }
+        self.run(ScriptCommand::Branch(name)).map(drop)
     }
 }
 

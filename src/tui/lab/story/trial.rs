@@ -71,9 +71,7 @@ impl Lab {
 
     pub(super) fn open_trial(&mut self, featured: FeaturedBug) {
         let leaves_played_trial = self.run.has_played_bug_trial();
-        let begun = self.begin_trial(featured);
-        self.refresh();
-        if let Err(stop) = begun {
+        if let Err(stop) = self.begin_trial(featured) {
             self.refuse(stop);
         } else if leaves_played_trial {
             self.notice = Some(Notice::Hint("failure.new-trial".into()));
@@ -90,19 +88,23 @@ impl Lab {
             None => Goal::NoLeaderBefore(lowest_term(&story.facts())),
         };
 
-        if let Some(situation) = situations::of_timer_bug(featured.bug) {
+        let situation = situations::of_timer_bug(featured.bug);
+        if let Some(situation) = situation {
             self.open_situation(situation);
-        } else {
-            // Its own seed tells the trial from the story, which may replace it while it has no steps.
-            let mut setup = story.setup().clone();
-            setup.config.seed = DEFAULT_LAB_SEED;
-            self.run.edit().begin_run(setup)?;
         }
 
-        let setup = self.run.session().setup().clone();
-        self.run.stories.trials.retain(|earlier| earlier.setup != setup);
-        self.run.stories.trials.push(BugTrial { setup, goal, story_events: events.collect() });
-        Ok(())
+        self.change_run(|editor| {
+            if situation.is_none() {
+                // Its own seed tells the trial from the story, which may replace it while it has no steps.
+                let mut setup = story.setup().clone();
+                setup.config.seed = DEFAULT_LAB_SEED;
+                editor.begin_run(setup)?;
+            }
+
+            let setup = editor.session().setup().clone();
+            editor.set_bug_trial(BugTrial { setup, goal, story_events: events.collect() });
+            Ok(())
+        })
     }
 
     /// Undoes the last key. If that leaves a bug for the run that *Break a rule* has prepared, which the user has never

@@ -1,0 +1,87 @@
+//! The one way to change the lab's run: [`LabRun::change`].
+//!
+//! Each method of the [`RunEditor`] notes what it has made [`Outdated`], and that is computed again when the change
+//! ends. So many steps cost one pass, and no caller has to know what follows from them.
+
+use super::LabRun;
+use super::editor::RunEditor;
+use super::narration::ReachedBy;
+use crate::session::{CommandError, Session};
+use crate::tui::lab::phases::PlayedPhase;
+
+/// What a change has to compute again when it ends.
+#[derive(Debug, Default)]
+pub(super) struct Outdated {
+    /// The facts and all that follows from them, with the way in which the run has reached its step.
+    pub step: Option<ReachedBy>,
+    /// The phase that has led there, which still lacks its narration.
+    pub phase: Option<PlayedPhase>,
+    /// The tracker and the table.
+    pub overview: bool,
+    /// The trail and the compared run.
+    pub trails: bool,
+}
+
+/// What a change has done to the run, for the panes to [follow](crate::tui::lab::Lab::follow).
+#[derive(Debug, Default)]
+#[must_use]
+pub(crate) struct RunChange {
+    /// `None` if the facts are as they were.
+    pub step: Option<StepChange>,
+    pub has_new_trails: bool,
+    /// Why a comparison could not go on.
+    pub comparison_error: Option<CommandError>,
+}
+
+/// How the step for which the facts were computed differs from the one before.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct StepChange {
+    pub is_other_run: bool,
+    pub is_other_step: bool,
+    /// The index of the branch whose recorded steps a new branch has left behind.
+    pub abandoned_branch: Option<usize>,
+}
+
+impl LabRun {
+    /// Makes a change, and brings everything that is derived from the session up to date.
+    pub(crate) fn change<T>(&mut self, edit: impl FnOnce(&mut RunEditor<'_>) -> T) -> (T, RunChange) {
+        let mut editor = RunEditor::new(self);
+        let result = edit(&mut editor);
+        let outdated = editor.outdated;
+
+        let mut change = RunChange::default();
+        if let Some(reached_by) = outdated.step {
+            change.step = Some(self.catch_up(reached_by));
+        } else if outdated.overview {
+            self.update_overview();
+        }
+
+        if outdated.trails || change.step.is_some() {
+            self.update_trail();
+            change.comparison_error = self.update_compared_run().err();
+            change.has_new_trails = true;
+        }
+
+        if let Some(phase) = outdated.phase {
+            let narration = self.cache.narration.clone();
+            self.phases.played.insert(self.cache.moment, PlayedPhase { narration, ..phase });
+        }
+        (result, change)
+    }
+
+    /// Lets the session run ahead of the picture, as the slides of a script do until they know where a phase ends. The
+    /// next change of the step catches up.
+    pub fn edit(&mut self) -> SessionAhead<'_> {
+        SessionAhead(&mut self.session)
+    }
+}
+
+/// A session whose changes are neither shown nor resumed.
+#[derive(Debug)]
+pub struct SessionAhead<'a>(&'a mut Session);
+
+impl<'a> SessionAhead<'a> {
+    pub fn without_journal(self) -> &'a mut Session {
+        self.0
+    }
+}
