@@ -6,6 +6,7 @@
 //! last frame says how far each pane can be scrolled.
 
 use super::panes::request::PaneRequest;
+use super::panes::scroll::Scroll;
 use super::panes::{Pane, Target, events, timeline};
 use super::{Lab, Notice};
 use crate::model::{NodeId, UiText};
@@ -22,7 +23,6 @@ impl Lab {
         for request in requests {
             match request {
                 PaneRequest::Focus(pane) => self.focus(pane),
-                PaneRequest::ScrollTo { pane, offset } => self.panes.scroll_to(pane, offset),
                 PaneRequest::Notify(text) => self.notice = Some(Notice::Info(text)),
                 PaneRequest::Refuse(why) => self.refuse(why),
                 PaneRequest::Run(command) => self.run_command(command),
@@ -85,10 +85,7 @@ impl Lab {
     pub(super) fn move_in_focused_pane(&mut self, by: isize, hit_map: &HitMap) {
         match self.panes.focus() {
             _ if self.is_focused_pane_fixed(hit_map) => self.refuse(UiText::plain("notice.all-shown")),
-            Pane::Explanation => {
-                let request = self.explanation.select_related_event(by, &self.panes, hit_map);
-                self.carry_out(request);
-            }
+            Pane::Explanation => self.explanation.select_related_event(by, hit_map),
             pane => self.move_selection(pane, by, hit_map),
         }
     }
@@ -113,21 +110,20 @@ impl Lab {
                 self.sequence.move_selection(&mut self.selection, by, &self.run, &self.panes)
             }
             Pane::InFlight => {
-                let requests = events::move_selection(&mut self.selection, by, &self.run, &self.panes);
-                self.carry_out(requests);
+                self.inspector.scroll = Scroll::TOP;
+                let request = events::move_selection(&mut self.selection, by, &self.run, &self.panes);
+                self.carry_out(request);
             }
             Pane::Algorithm => self.algorithm.move_selection(by, &self.run),
             Pane::Outlook => self.outlook.move_selection(by, &self.run),
             Pane::Timeline => self.carry_out(timeline::move_selection(by, &self.run)),
             Pane::Nodes => self.move_in_table(by, hit_map),
-            Pane::Explanation
-            | Pane::Inspector
-            | Pane::Verdicts
-            | Pane::Guarantees
-            | Pane::Clients
-            | Pane::Printed => {
-                self.scroll(pane, by, hit_map);
-            }
+            Pane::Explanation => self.explanation.scroll.move_by(by, pane, hit_map),
+            Pane::Inspector => self.inspector.scroll.move_by(by, pane, hit_map),
+            Pane::Verdicts => self.verdicts.scroll.move_by(by, pane, hit_map),
+            Pane::Guarantees => self.text_panes.guarantees.move_by(by, pane, hit_map),
+            Pane::Clients => self.text_panes.clients.move_by(by, pane, hit_map),
+            Pane::Printed => self.text_panes.printed.move_by(by, pane, hit_map),
         }
     }
 
@@ -142,10 +138,6 @@ impl Lab {
         }
     }
 
-    fn scroll(&mut self, pane: Pane, by: isize, hit_map: &HitMap) {
-        self.carry_out([PaneRequest::scroll(pane, by, &self.panes, hit_map)]);
-    }
-
     fn scroll_logs(&mut self, by: isize, hit_map: &HitMap) {
         let offset = step_clamped(self.run.log_scroll(), by, hit_map.max_scroll(Pane::Nodes) + 1);
         self.change_run(|editor| editor.scroll_logs_to(offset));
@@ -155,7 +147,7 @@ impl Lab {
     pub fn select(&mut self, pane: Pane, target: Option<Target>) {
         self.focus(pane);
         let Some(target) = target else { return self.describe_focus() };
-        self.panes.reset_scroll(Pane::Inspector);
+        self.inspector.scroll = Scroll::TOP;
 
         match target {
             Target::Node(node) => self.select_node(node),

@@ -3,6 +3,7 @@
 use super::outcome::ClosedByEsc;
 use super::panes::given_run::GIVEN_RUN_NAME;
 use super::panes::pages::{self, Page};
+use super::panes::scroll::Scroll;
 use super::panes::{Pane, Target};
 use super::{Lab, Notice};
 
@@ -76,8 +77,8 @@ impl Lab {
         if self.panes.focus() == Pane::Explanation
             && let Some(earlier) = earlier
         {
-            let requests = self.explanation.return_to(earlier, self.selected_step());
-            self.carry_out(requests);
+            let request = self.explanation.return_to(earlier, self.selected_step());
+            self.carry_out(request);
         } else if self.panes.is_zoomed() {
             self.panes.toggle_zoom();
         } else {
@@ -122,7 +123,7 @@ impl Lab {
         // A node that was selected many steps ago is of less interest than the message that is due now.
         self.selection.node_selected_at =
             self.selection.was_node_just_acted_on(&self.run).then_some(self.run.cache().moment);
-        self.panes.reset_scroll(Pane::Inspector);
+        self.inspector.scroll = Scroll::TOP;
 
         // If a timer is next, the mark moves to the message that is inspected.
         let inspected = self.selection.inspected_target(&self.run);
@@ -165,7 +166,7 @@ impl Lab {
 
     pub(crate) fn show_script_to_given_state(&mut self) {
         self.panes.set_printed(GIVEN_RUN_NAME);
-        self.panes.reset_scroll(Pane::Printed);
+        self.text_panes.printed = Scroll::TOP;
         self.focus(Pane::Printed);
     }
 

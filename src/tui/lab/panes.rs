@@ -13,6 +13,7 @@ pub mod inspector;
 pub(crate) mod outlook;
 pub(crate) mod pages;
 pub mod request;
+pub(crate) mod scroll;
 pub mod search;
 pub mod sequence;
 pub(crate) mod side_panes;
@@ -132,7 +133,7 @@ impl CodeRow {
     }
 }
 
-/// The open panes, and how far each is scrolled.
+/// Which panes are open, and which has the focus.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Panes {
     /// The pane that receives the arrow keys and `enter`.
@@ -141,8 +142,6 @@ pub struct Panes {
     side_pane: Option<Pane>,
     /// Whether the side pane also covers the map.
     zoomed: bool,
-    /// Scroll offsets in rows.
-    scrolled: [usize; Pane::Printed as usize + 1],
     /// The name of the view in `Pane::Printed`.
     printed_view: &'static str,
     /// Whether the sequence diagram replaces the picture.
@@ -248,20 +247,6 @@ impl Panes {
     pub(crate) fn set_covered(&mut self, is_covered: bool, is_typing_command: bool) {
         self.is_covered_by_overlay = is_covered;
         self.is_typing_command = is_typing_command;
-    }
-
-    /// How far a pane is scrolled.
-    pub fn scroll(&self, pane: Pane) -> usize {
-        self.scrolled[pane as usize]
-    }
-
-    pub(super) fn scroll_to(&mut self, pane: Pane, offset: usize) {
-        self.scrolled[pane as usize] = offset;
-    }
-
-    /// Scrolls a pane back to where it starts.
-    pub(crate) fn reset_scroll(&mut self, pane: Pane) {
-        self.scroll_to(pane, 0);
     }
 
     /// The catalog key of the side pane's title.

@@ -53,7 +53,6 @@ impl Lab {
         if self.panes.focus() == Pane::Explanation && !self.playback.playing && !self.is_command_running() {
             self.explanation.add_related_events(self.run.session().history());
         }
-        self.panes.reset_scroll(Pane::Explanation);
         self.selection.previews_node_crash = false;
 
         self.update_selection();

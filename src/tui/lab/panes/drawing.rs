@@ -1,5 +1,6 @@
 //! What the panes and the picture share while they are drawn.
 
+use super::scroll::Scroll;
 use super::{Pane, Panes, Target};
 use crate::i18n::MessageCatalog;
 use crate::tui::action::{LabCommand, UiCommand};
@@ -45,6 +46,7 @@ pub(crate) fn draw_scrolled(
     painter: &mut Painter<'_>,
     area: Rect,
     pane: Pane,
+    scroll: Scroll,
     cx: PaneContext<'_>,
     rows: Vec<TextRow>,
 ) -> usize {
@@ -54,7 +56,7 @@ pub(crate) fn draw_scrolled(
     // The selected row, which is the highlighted one, must be visible.
     let selected = rows.iter().rposition(|(_, line)| line.style == cx.theme.highlight);
     let min_scroll = selected.map_or(0, |row| (row + 1).saturating_sub(room));
-    let first = cx.panes.scroll(pane).max(min_scroll).min(max_scroll);
+    let first = scroll.rows().max(min_scroll).min(max_scroll);
 
     for ((target, line), row) in rows.iter().skip(first).zip(area.rows()) {
         painter.lines(row, [line]);

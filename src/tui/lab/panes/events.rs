@@ -2,7 +2,7 @@
 //! triggers it.
 
 use super::request::PaneRequest;
-use super::{Pane, Panes, Target};
+use super::{Panes, Target};
 use crate::tui::lab::run::LabRun;
 use crate::tui::lab::selection::Selection;
 use crate::tui::list::step_wrapping;
@@ -15,11 +15,10 @@ pub(crate) fn move_selection(
     by: isize,
     run: &LabRun,
     panes: &Panes,
-) -> Vec<PaneRequest> {
+) -> Option<PaneRequest> {
     // From a node, the inspector first returns to the message that is marked.
     let was_on_node = selection.node_selected_at.take().is_some();
     let by = if was_on_node && panes.has_inspector() { 0 } else { by };
-    let mut requests = vec![PaneRequest::ScrollTo { pane: Pane::Inspector, offset: 0 }];
 
     // A duplicated message is listed twice, and the selection could never pass its second copy.
     let mut listed = BTreeSet::new();
@@ -29,10 +28,9 @@ pub(crate) fn move_selection(
     let current = selection.selected_or_next_event(run);
     let index = pending.iter().position(|target| Some(*target) == current).unwrap_or(0);
     let next = pending.get(step_wrapping(index, by, pending.len())).copied();
-    if by != 0 && next == selection.event {
-        requests.push(PaneRequest::Refuse("notice.nothing-to-select".into()));
-    }
+    let is_stuck = by != 0 && next == selection.event;
+
     selection.event = next;
     selection.previews_node_crash = false;
-    requests
+    is_stuck.then(|| PaneRequest::Refuse("notice.nothing-to-select".into()))
 }

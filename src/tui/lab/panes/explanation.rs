@@ -1,5 +1,6 @@
 //! The pane with the full explanation of an event or the answer to a question, and its links to other events.
 
+use super::scroll::Scroll;
 use crate::explain::step::StepDescription;
 use crate::explain::why::{CausalHistory, WhyAnswer};
 use crate::model::UiText;
@@ -135,6 +136,7 @@ pub struct ExplanationPane {
     selected: Option<usize>,
     /// Earlier explanations, the oldest first.
     back_stack: Vec<ExplainedEvent>,
+    pub(crate) scroll: Scroll,
 }
 
 impl ExplanationPane {

@@ -1,6 +1,7 @@
 //! What the inspector looks at: the message or the node that was selected last.
 
 use super::Target;
+use super::scroll::Scroll;
 use crate::model::Facts;
 use crate::tui::lab::run::LabRun;
 use crate::tui::lab::selection::Selection;
@@ -19,6 +20,7 @@ pub struct Inspector {
     hides_answers: bool,
     /// The last report, so that the frames of an animation need not make it again.
     cached: Option<Cached>,
+    pub(crate) scroll: Scroll,
 }
 
 #[derive(Debug)]

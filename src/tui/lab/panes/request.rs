@@ -1,11 +1,9 @@
 //! What a pane asks of the lab.
 
-use super::{Pane, Panes};
+use super::Pane;
 use crate::model::UiText;
 use crate::sim::history::MomentId;
 use crate::sim::script::ScriptCommand;
-use crate::tui::list::step_clamped;
-use crate::tui::widgets::hit_map::HitMap;
 
 /// A pane changes only its own state and, if it lists the pending events, the selection among them. For anything else
 /// it returns requests, which the lab carries out in their order.
@@ -14,11 +12,6 @@ use crate::tui::widgets::hit_map::HitMap;
 pub enum PaneRequest {
     /// Open a pane, and give it the focus.
     Focus(Pane),
-    /// Scroll a pane to this offset.
-    ScrollTo {
-        pane: Pane,
-        offset: usize,
-    },
     /// Show this notice.
     Notify(UiText),
     /// Say why something is impossible.
@@ -34,14 +27,4 @@ pub enum PaneRequest {
         setup: Vec<ScriptCommand>,
         commands: Vec<ScriptCommand>,
     },
-}
-
-impl PaneRequest {
-    /// Scrolls a pane, as far as the last frame has shown to be possible.
-    pub(crate) fn scroll(pane: Pane, by: isize, panes: &Panes, hit_map: &HitMap) -> PaneRequest {
-        PaneRequest::ScrollTo {
-            pane,
-            offset: step_clamped(panes.scroll(pane), by, hit_map.max_scroll(pane) + 1),
-        }
-    }
 }

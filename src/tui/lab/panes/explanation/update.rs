@@ -11,19 +11,22 @@ use crate::model::{NodeId, UiText};
 use crate::sim::history::MomentId;
 use crate::tui::action::{LabCommand, UiCommand};
 use crate::tui::lab::panes::request::PaneRequest;
-use crate::tui::lab::panes::{Pane, Panes, Target};
+use crate::tui::lab::panes::scroll::Scroll;
+use crate::tui::lab::panes::{Pane, Target};
 use crate::tui::lab::run::LabRun;
 use crate::tui::widgets::hit_map::HitMap;
 
 const FOCUS: PaneRequest = PaneRequest::Focus(Pane::Explanation);
-const SCROLL_TO_TOP: PaneRequest = PaneRequest::ScrollTo { pane: Pane::Explanation, offset: 0 };
 
 impl ExplanationPane {
     pub(crate) fn perform(&mut self, command: ExplanationCommand, run: &LabRun) -> Vec<PaneRequest> {
         match command {
             ExplanationCommand::ExplainStep(step) => self.explain_step(step, run),
             ExplanationCommand::Ask(question) => self.ask(question, run),
-            ExplanationCommand::ExplainRelatedEvent => self.follow_link(run),
+            ExplanationCommand::ExplainRelatedEvent => {
+                self.follow_link(run);
+                Vec::new()
+            }
         }
     }
 
@@ -36,7 +39,7 @@ impl ExplanationPane {
         };
 
         self.push(ExplainedEvent::of(number, &mut past), run);
-        vec![SCROLL_TO_TOP, FOCUS]
+        vec![FOCUS]
     }
 
     /// Answers a question in the explanation pane.
@@ -63,16 +66,11 @@ impl ExplanationPane {
             ExplainedEvent::of_answer(question, answer, &mut CausalHistory::new(run.session().history()));
         self.reset(run);
         self.push(explained, run);
-        vec![SCROLL_TO_TOP, FOCUS]
+        vec![FOCUS]
     }
 
     /// Selects the next or previous link if it is visible, and otherwise scrolls.
-    pub fn select_related_event(
-        &mut self,
-        by: isize,
-        panes: &Panes,
-        hit_map: &HitMap,
-    ) -> Option<PaneRequest> {
+    pub fn select_related_event(&mut self, by: isize, hit_map: &HitMap) {
         // Above the first link, nothing is selected.
         let next = match self.selected {
             None if by > 0 => Some(0),
@@ -83,23 +81,19 @@ impl ExplanationPane {
 
         if next.is_some_and(|index| is_link_visible(index, hit_map)) {
             self.selected = next;
-        } else if by < 0 && panes.scroll(Pane::Explanation) == 0 {
+        } else if by < 0 && self.scroll == Scroll::TOP {
             self.selected = None;
         } else {
-            return Some(PaneRequest::scroll(Pane::Explanation, by, panes, hit_map));
+            self.scroll.move_by(by, Pane::Explanation, hit_map);
         }
-        None
     }
 
-    fn follow_link(&mut self, run: &LabRun) -> Vec<PaneRequest> {
+    fn follow_link(&mut self, run: &LabRun) {
         let Some(link) = self.selected.and_then(|index| self.explained.related_events.get(index)) else {
-            return Vec::new();
+            return;
         };
-        self.push(
-            ExplainedEvent::of(link.step_number, &mut CausalHistory::new(run.session().history())),
-            run,
-        );
-        vec![SCROLL_TO_TOP]
+        let mut past = CausalHistory::new(run.session().history());
+        self.push(ExplainedEvent::of(link.step_number, &mut past), run);
     }
 
     /// Shows another explanation; `esc` returns to the current one.
@@ -115,19 +109,16 @@ impl ExplanationPane {
         &mut self,
         earlier: ExplainedEvent,
         selected_step: Option<MomentId>,
-    ) -> Vec<PaneRequest> {
+    ) -> Option<PaneRequest> {
         let closed = self.replace(earlier);
         let was_asked = closed.question.is_some() || selected_step.is_some();
-        if was_asked && self.back_stack.is_empty() {
-            vec![SCROLL_TO_TOP, PaneRequest::Focus(Pane::InFlight)]
-        } else {
-            vec![SCROLL_TO_TOP]
-        }
+        (was_asked && self.back_stack.is_empty()).then_some(PaneRequest::Focus(Pane::InFlight))
     }
 
-    /// Shows an explanation, and returns the one that was shown until now.
-    pub(crate) fn replace(&mut self, explained: ExplainedEvent) -> ExplainedEvent {
+    /// Shows an explanation from its top, and returns the one that was shown until now.
+    fn replace(&mut self, explained: ExplainedEvent) -> ExplainedEvent {
         self.selected = None;
+        self.scroll = Scroll::TOP;
         std::mem::replace(&mut self.explained, explained)
     }
 }

@@ -93,7 +93,7 @@ pub(crate) fn draw(painter: &mut Painter<'_>, area: Rect, inspector: &Inspector,
     }
 
     let rows = shown.into_iter().map(|line| (None, line)).collect();
-    let max_scroll = draw_scrolled(painter, inner, Pane::Inspector, cx, rows);
+    let max_scroll = draw_scrolled(painter, inner, Pane::Inspector, inspector.scroll, cx, rows);
     register_scrollable_pane(painter, area, Pane::Inspector, max_scroll);
 
     // Without a frame, the keys share the row of the title.
