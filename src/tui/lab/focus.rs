@@ -8,11 +8,12 @@
 use super::panes::request::PaneRequest;
 use super::panes::scroll::Scroll;
 use super::panes::{Pane, Target, events, timeline};
+use super::picture::table;
 use super::{Lab, Notice};
 use crate::model::{NodeId, UiText};
 use crate::sim::history::MomentId;
 use crate::sim::script::ScriptCommand;
-use crate::tui::list::{step_clamped, step_wrapping};
+use crate::tui::list::step_wrapping;
 use crate::tui::widgets::hit_map::HitMap;
 
 /// The number of lines that one notch of the mouse wheel scrolls.
@@ -23,6 +24,9 @@ impl Lab {
         for request in requests {
             match request {
                 PaneRequest::Focus(pane) => self.focus(pane),
+                PaneRequest::ScrollLogsTo { offset } => {
+                    self.change_run(|editor| editor.scroll_logs_to(offset))
+                }
                 PaneRequest::Notify(text) => self.notice = Some(Notice::Info(text)),
                 PaneRequest::Refuse(why) => self.refuse(why),
                 PaneRequest::Run(command) => self.run_command(command),
@@ -72,7 +76,7 @@ impl Lab {
         match pane {
             Pane::Timeline => self.carry_out(timeline::move_through_history(by, &self.run)),
             // The logs are scrolled from their newest entry backward.
-            Pane::Nodes => self.scroll_logs(-by, hit_map),
+            Pane::Nodes => self.carry_out([table::scroll_logs(-by, &self.run, hit_map)]),
             Pane::Explanation | Pane::Guarantees | Pane::Clients | Pane::Printed => {
                 self.move_selection(pane, by * NOTCH, hit_map);
             }
@@ -117,7 +121,10 @@ impl Lab {
             Pane::Algorithm => self.algorithm.move_selection(by, &self.run),
             Pane::Outlook => self.outlook.move_selection(by, &self.run),
             Pane::Timeline => self.carry_out(timeline::move_selection(by, &self.run)),
-            Pane::Nodes => self.move_in_table(by, hit_map),
+            Pane::Nodes => {
+                let request = self.table.move_selection(by, &self.run, hit_map);
+                self.carry_out(request);
+            }
             Pane::Explanation => self.explanation.scroll.move_by(by, pane, hit_map),
             Pane::Inspector => self.inspector.scroll.move_by(by, pane, hit_map),
             Pane::Verdicts => self.verdicts.scroll.move_by(by, pane, hit_map),
@@ -125,22 +132,6 @@ impl Lab {
             Pane::Clients => self.text_panes.clients.move_by(by, pane, hit_map),
             Pane::Printed => self.text_panes.printed.move_by(by, pane, hit_map),
         }
-    }
-
-    /// Moves through the headings of the node table. The last one is that of the logs, and there the logs scroll.
-    fn move_in_table(&mut self, by: isize, hit_map: &HitMap) {
-        let logs_heading = self.run.cache().overview.table.columns.len();
-        let can_scroll = by > 0 || self.run.log_scroll() > 0;
-        if self.panes.selected_heading() == logs_heading && can_scroll {
-            self.scroll_logs(by, hit_map);
-        } else {
-            self.panes.select_heading(step_clamped(self.panes.selected_heading(), by, logs_heading + 1));
-        }
-    }
-
-    fn scroll_logs(&mut self, by: isize, hit_map: &HitMap) {
-        let offset = step_clamped(self.run.log_scroll(), by, hit_map.max_scroll(Pane::Nodes) + 1);
-        self.change_run(|editor| editor.scroll_logs_to(offset));
     }
 
     /// Focuses a pane, and selects something in it.
@@ -177,7 +168,7 @@ impl Lab {
             Target::RelatedEvent { index } => self.explanation.select(index),
             Target::CodeRow(row) => self.algorithm.select(row),
             Target::OutlookRow(index) => self.outlook.select(index),
-            Target::ColumnHeading(index) => self.panes.select_heading(index),
+            Target::ColumnHeading(index) => self.table.select_heading(index),
         }
     }
 

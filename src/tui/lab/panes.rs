@@ -152,8 +152,6 @@ pub struct Panes {
     map: bool,
     /// Whether the timeline is open.
     timeline: bool,
-    /// The index of the selected column heading in the node table.
-    selected_heading: usize,
     /// Whether a menu, a prompt or the help is open over the lab, and takes its keys.
     is_covered_by_overlay: bool,
     /// Whether that is the prompt for a command, which may need the numbers of messages.
@@ -226,14 +224,6 @@ impl Panes {
 
     pub fn show_timeline(&mut self, is_shown: bool) {
         self.timeline = is_shown;
-    }
-
-    pub fn selected_heading(&self) -> usize {
-        self.selected_heading
-    }
-
-    pub(super) fn select_heading(&mut self, index: usize) {
-        self.selected_heading = index;
     }
 
     pub fn is_covered_by_overlay(&self) -> bool {

@@ -86,9 +86,9 @@ impl Lab {
         self.outlook = Default::default();
         self.sequence = Default::default();
         self.algorithm = Default::default();
+        self.table = Default::default();
 
         self.playback.reset();
-        self.panes.select_heading(0);
         self.selection.is_node_chosen_by_user = false;
         self.selection.is_node_restarted = false;
         self.selection.node = NodeId::default();

@@ -12,6 +12,10 @@ use crate::sim::script::ScriptCommand;
 pub enum PaneRequest {
     /// Open a pane, and give it the focus.
     Focus(Pane),
+    /// Let the table end this many entries before the newest.
+    ScrollLogsTo {
+        offset: usize,
+    },
     /// Show this notice.
     Notify(UiText),
     /// Say why something is impossible.

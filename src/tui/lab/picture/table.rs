@@ -7,7 +7,10 @@ use crate::model::{NodeId, UiText};
 use crate::tui::lab::layout::TableRows;
 use crate::tui::lab::panes::drawing::{PaneContext, register_click, register_scrollable_pane};
 use crate::tui::lab::panes::inspector::Inspector;
+use crate::tui::lab::panes::request::PaneRequest;
 use crate::tui::lab::panes::{Pane, Target};
+use crate::tui::lab::run::LabRun;
+use crate::tui::list::step_clamped;
 use crate::tui::widgets::frame::has_frames;
 use crate::tui::widgets::hit_map::HitMap;
 use crate::tui::widgets::node_table::{TableAreas, TableView, bands};
@@ -29,6 +32,46 @@ const WIDE: u16 = 100;
 /// The state columns that the bodies of the cards stand for, besides the role.
 const ON_CARDS: [&str; 9] =
     ["term", "vote", "promise", "accepted", "decided", "applied", "view", "balance", "locked"];
+
+/// What is selected in the table. The run knows [how far its logs are scrolled](LabRun::log_scroll).
+#[derive(Debug, Default)]
+pub struct TablePane {
+    /// The index of the selected column heading. The last one is that of the logs.
+    selected_heading: usize,
+}
+
+impl TablePane {
+    pub fn selected_heading(&self) -> usize {
+        self.selected_heading
+    }
+
+    pub(crate) fn select_heading(&mut self, index: usize) {
+        self.selected_heading = index;
+    }
+
+    /// Moves through the headings. At that of the logs, the logs scroll.
+    pub(crate) fn move_selection(
+        &mut self,
+        by: isize,
+        run: &LabRun,
+        hit_map: &HitMap,
+    ) -> Option<PaneRequest> {
+        let logs_heading = run.cache().overview.table.columns.len();
+        let can_scroll = by > 0 || run.log_scroll() > 0;
+        if self.selected_heading == logs_heading && can_scroll {
+            return Some(scroll_logs(by, run, hit_map));
+        }
+
+        self.selected_heading = step_clamped(self.selected_heading, by, logs_heading + 1);
+        None
+    }
+}
+
+/// Scrolls the logs back by this many entries, as far as the last frame has shown to be possible.
+pub(crate) fn scroll_logs(by: isize, run: &LabRun, hit_map: &HitMap) -> PaneRequest {
+    let offset = step_clamped(run.log_scroll(), by, hit_map.max_scroll(Pane::Nodes) + 1);
+    PaneRequest::ScrollLogsTo { offset }
+}
 
 /// The cards above the table.
 pub(crate) struct Cards {
@@ -104,6 +147,7 @@ fn is_blank(screen: Rect, cx: PaneContext<'_>) -> bool {
 pub(crate) fn draw(
     painter: &mut Painter<'_>,
     area: Rect,
+    pane: &TablePane,
     cards: &Cards,
     inspector: &Inspector,
     cx: PaneContext<'_>,
@@ -124,7 +168,7 @@ pub(crate) fn draw(
         columns: (!has_focus).then_some(&columns[..]),
         nodes: (panes.is_inspecting() && !has_all_rows).then(|| inspector.inspection(run, selection).nodes()),
         selected: marks_selection.then_some(selection.node),
-        highlighted_heading: has_focus.then_some(panes.selected_heading()),
+        highlighted_heading: has_focus.then_some(pane.selected_heading),
         ends_at_grid_focus: run.log_scroll() > 0,
         shrinks_entries: !has_focus,
         has_legend_in_headings: true,

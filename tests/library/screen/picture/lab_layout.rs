@@ -42,7 +42,7 @@ fn each_heading_says_what_it_means() {
         press(&mut app, "↓");
     }
     click(&mut app, WIDE, "votedFor");
-    assert_eq!(lab(&app).run.cache().overview.table.columns[lab(&app).panes.selected_heading()].id, "vote");
+    assert_eq!(lab(&app).run.cache().overview.table.columns[lab(&app).table.selected_heading()].id, "vote");
 }
 
 #[test]
