@@ -37,7 +37,7 @@ pub fn footer_keys(state: &State) -> Vec<Key> {
         Screen::Help { .. } => help::footer_keys(state),
         Screen::Practice(_) => vec!["space", "1-9", "↓", "l", "r", "i", "←"],
         Screen::Tradeoffs(screen) => tradeoffs::keys::footer_keys(screen),
-        Screen::Overlay(overlay) => state.screens.lab().map_or_default(|lab| overlay.keys(lab)).into(),
+        Screen::Overlay(overlay) => state.screens.lab().map_or_default(|lab| overlay.keys(&lab.run)).into(),
         Screen::Lab(lab) => return keys::footer_keys(lab).iter().map(|offer| offer.key).collect(),
         Screen::Lesson(screen) => lesson_footer_keys(screen, state.hit_map.has_more_text()),
         Screen::Home if state.home.search.is_some() => vec!["enter", "↓"],

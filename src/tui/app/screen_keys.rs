@@ -75,7 +75,7 @@ pub fn screen_binding(state: &State, key: KeyEvent) -> Option<Binding> {
     if let Screen::Overlay(overlay) = state.screens.below_help()
         && let Some(lab) = state.screens.lab()
     {
-        return overlay.binding(lab, key.code);
+        return overlay.binding(&lab.run, &lab.selection, key.code);
     }
 
     match key.code {

@@ -24,7 +24,7 @@ pub fn screen_reader_lines(state: &State) -> Vec<String> {
     let catalog = &state.catalog_with_node_names();
     let mut lines = match (state.screens.top(), state.screens.lab()) {
         (Screen::Help { .. }, _) => return help::key_rows(state).iter().map(help_line).collect(),
-        (Screen::Overlay(overlay), Some(lab)) => overlay.screen_reader_lines(lab, catalog),
+        (Screen::Overlay(overlay), Some(lab)) => overlay.screen_reader_lines(&lab.run, catalog),
         (Screen::Lab(lab), _) => lab::view::screen_reader_lines(Context { theme: state.theme, catalog, lab }),
         (Screen::Lesson(screen), _) => lesson_lines(screen, catalog),
         (Screen::Practice(practice), _) => practice_lines(practice, catalog),

@@ -45,7 +45,7 @@ fn top_panel(state: &State) -> Panel {
     let mut panel = match (state.screens.top(), context) {
         (Screen::Help { .. }, _) => return other_actions(state),
         (Screen::Overlay(overlay), Some(cx)) => {
-            return Panel { notice: view::touch::notice(cx), ..overlay.touch_panel(cx.lab, catalog) };
+            return Panel { notice: view::touch::notice(cx), ..overlay.touch_panel(&cx.lab.run, catalog) };
         }
         (Screen::Lab(_), Some(cx)) => view::touch::panel(screen_binding(state, KeyCode::Esc.into()), cx),
         (Screen::Lesson(screen), _) => lesson::touch::panel(state, screen),

@@ -1,11 +1,11 @@
-//! What the frame around the panes reads while it is drawn: the layout, the status line, the footer and the overlays.
+//! What the frame around the panes reads while it is drawn: the layout, the status line and the footer.
 
 use super::Lab;
 use super::panes::drawing::PaneContext;
 use crate::i18n::MessageCatalog;
 use crate::tui::theme::Theme;
 
-/// The whole lab, and how it looks. A pane gets only a [`PaneContext`].
+/// The whole lab, and how it looks. A pane or an overlay gets only a [`PaneContext`].
 #[derive(Clone, Copy, Debug)]
 pub struct Context<'a> {
     pub theme: Theme,

@@ -1,7 +1,8 @@
 //! Plays a run that a search has found in a new branch of the history, so that the user can step through it.
 
-use super::keys::actions::{ActionResult, allow_if, require_focus, unless_in_mission};
+use super::keys::actions::ActionResult;
 use super::panes::Pane;
+use super::panes::outlook::keys::play_selected_outcome;
 use super::run::editor::RunEditor;
 use super::story::BugStory;
 use super::story::keys::advance_bug_story;
@@ -10,7 +11,6 @@ use crate::model::UiText;
 use crate::session::{CommandError, FOUND_BRANCH};
 use crate::sim::history::MomentId;
 use crate::sim::script::ScriptCommand;
-use crate::tui::action::LabCommand;
 
 /// A branch with a found run.
 struct FoundBranch {
@@ -94,14 +94,9 @@ fn record_branch(
 
 /// What `enter` does to play the run that a search, a verdict or the selected outcome leads to.
 pub(super) fn play_found(lab: &Lab) -> ActionResult {
-    if let Some(task) = &lab.search {
-        return allow_if(task.has_found(), LabCommand::PlayFoundRun, "notice.no-prospect");
+    match &lab.search {
+        Some(task) => task.enter_action(),
+        None if lab.panes.focus() == Pane::Verdicts => advance_bug_story(lab),
+        None => play_selected_outcome(&lab.outlook, &lab.run, &lab.panes),
     }
-    if lab.panes.focus() == Pane::Verdicts {
-        return advance_bug_story(lab);
-    }
-
-    require_focus(&lab.panes, Pane::Outlook)?;
-    let play = unless_in_mission(&lab.run, LabCommand::PlaySelectedOutcome)?;
-    allow_if(lab.outlook.has_run_to_outcome(&lab.run), play, "notice.no-prospect")
 }

@@ -20,9 +20,9 @@ pub(crate) mod side_panes;
 pub mod timeline;
 pub mod verdicts;
 
-use crate::explain::pseudocode::LineId;
 use crate::model::{MessageId, NodeId};
 use crate::sim::history::MomentId;
+use algorithm::CodeRow;
 
 /// A part of the lab's screen that can have the focus.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -112,25 +112,6 @@ pub enum Target {
     OutlookRow(usize),
     /// A column heading of the node table, by its index.
     ColumnHeading(usize),
-}
-
-/// A row of the algorithm pane.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum CodeRow {
-    Handler(usize),
-    Line(LineId),
-    /// Shows or hides the lines that this cluster does not usually run.
-    ExtensionsToggle,
-}
-
-impl CodeRow {
-    /// The index of the handler that the row belongs to.
-    pub fn handler(self) -> Option<usize> {
-        match self {
-            CodeRow::Handler(index) | CodeRow::Line((index, _)) => Some(index),
-            CodeRow::ExtensionsToggle => None,
-        }
-    }
 }
 
 /// Which panes are open, and which has the focus.

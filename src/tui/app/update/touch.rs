@@ -29,7 +29,7 @@ pub fn set_text(state: &mut State, text: &str) {
     let mut input = TextInput::default();
     input.insert(text);
     if let Some((lab, overlay)) = state.screens.lab_and_overlay() {
-        overlay.set_input(input, lab);
+        overlay.set_input(input, &lab.run);
     } else if state.is_home() {
         state.home.edit_query(|query| *query = input);
     }

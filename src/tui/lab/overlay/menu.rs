@@ -12,6 +12,8 @@ use crate::teaching::lesson::index::ItemIndex;
 use crate::tui::action::{Binding, LabCommand, MenuKind, UiCommand, bind};
 use crate::tui::lab::Lab;
 use crate::tui::lab::keys::{LabAction, action_label};
+use crate::tui::lab::run::LabRun;
+use crate::tui::lab::selection::Selection;
 use crate::tui::list::{self, step_wrapping};
 use crate::tui::terminal::{KeyCode, KeyEvent};
 use crate::tui::widgets::input::TextInput;
@@ -112,8 +114,8 @@ fn preselected(kind: MenuKind, items: &[MenuItem], lab: &Lab) -> Option<usize> {
 }
 
 /// What a key does in the link matrix, as a command that opens the matrix first.
-fn matrix_binding(lab: &Lab, code: KeyCode) -> Option<Binding> {
-    let (label, command) = LinkMatrix::new(lab.selection.node.index()).binding(lab, code)?;
+fn matrix_binding(run: &LabRun, selection: &Selection, code: KeyCode) -> Option<Binding> {
+    let (label, command) = LinkMatrix::new(selection.node.index()).binding(run, code)?;
     let UiCommand::LabCommand(action) = command else { return None };
     Some((label, UiCommand::LabCommand(LabCommand::InLinkMatrix(Box::new(action)))))
 }
@@ -134,7 +136,7 @@ pub struct Menu {
     index: ItemIndex,
     /// The language in which lessons are shown, if the menu offers them.
     lesson_language: Option<Language>,
-    /// The protocols between which `tab` switches.
+    /// The protocols between which `tab` switches. Only a lab that was opened to watch bugs has any.
     tabs: Vec<&'static ProtocolEntry>,
     /// The menu whose item has opened this one. `esc` returns to it.
     pub(crate) parent: Option<Box<Menu>>,
@@ -237,9 +239,9 @@ impl Menu {
         lines
     }
 
-    pub fn binding(&self, lab: &Lab, code: KeyCode) -> Option<Binding> {
+    pub fn binding(&self, run: &LabRun, selection: &Selection, code: KeyCode) -> Option<Binding> {
         if self.kind == MenuKind::FeaturedBugs
-            && let Some(binding) = self.featured_binding(lab, code)
+            && let Some(binding) = self.featured_binding(run, code)
         {
             return Some(binding);
         }
@@ -249,7 +251,7 @@ impl Menu {
                 bind("keys.pick", UiCommand::OpenIndex(index))
             }
             KeyCode::Char('a' | 'o' | 'g' | 'h' | 'x') if self.kind == MenuKind::Network => {
-                matrix_binding(lab, code)
+                matrix_binding(run, selection, code)
             }
             KeyCode::Char('q') if self.filter_input.is_none() => bind("keys.close", UiCommand::Close),
             KeyCode::Enter => {
@@ -308,9 +310,9 @@ impl Menu {
     }
 
     /// The menu on a touch screen, where one tap opens an item.
-    pub fn touch_panel(&self, lab: &Lab, catalog: &MessageCatalog) -> Panel {
+    pub fn touch_panel(&self, run: &LabRun, catalog: &MessageCatalog) -> Panel {
         if self.kind == MenuKind::FeaturedBugs {
-            return self.featured_touch_panel(lab, catalog);
+            return self.featured_touch_panel(run, catalog);
         }
         let input = self.filter_input.as_ref().map(TextInput::text);
         let mut panel = Panel { title: catalog.get(self.title()).into(), input, ..Panel::default() };

@@ -11,8 +11,9 @@ use crate::model::{Diagnostic, NodeId, UiText};
 use crate::session::complete::{ANY_VIOLATION, Completion, Suggestion, complete, complete_search};
 use crate::session::{Session, describe};
 use crate::tui::action::UiCommand;
-use crate::tui::lab::Lab;
+use crate::tui::lab::run::LabRun;
 use crate::tui::lab::run::requests::Recipient;
+use crate::tui::lab::selection::Selection;
 use crate::tui::list::{page_jump_delta, step_wrapping};
 use crate::tui::terminal::{KeyCode, KeyEvent};
 use crate::tui::widgets::input::TextInput;
@@ -116,23 +117,23 @@ impl Prompt {
     }
 
     /// Creates the prompt for a client's request.
-    pub fn for_client_request(lab: &Lab) -> Prompt {
+    pub fn for_client_request(run: &LabRun, selection: &Selection) -> Prompt {
         let route = RequestRoute {
-            offered: lab.run.request_recipient(lab.selection.node),
-            is_selected_up: lab.selection.is_node_up(&lab.run),
+            offered: run.request_recipient(selection.node),
+            is_selected_up: selection.is_node_up(run),
             // The goals of a mission depend on which node is asked.
-            prefers_selected: lab.run.mode.mission().is_some()
-                && lab.selection.has_just_selected_node(&lab.run)
-                && lab.selection.is_node_up(&lab.run),
-            rejection: lab.selection.request_rejection_key(&lab.run),
+            prefers_selected: run.mode.mission().is_some()
+                && selection.has_just_selected_node(run)
+                && selection.is_node_up(run),
+            rejection: selection.request_rejection_key(run),
         };
         // Earlier commands cannot be recalled here.
         let history_len = 0;
         let prompt = Prompt::new(
-            request_prefix(route.node(), lab.run.session()),
-            &lab.run.next_unused_value(),
+            request_prefix(route.node(), run.session()),
+            &run.next_unused_value(),
             history_len,
-            lab.run.session(),
+            run.session(),
         );
         Prompt { request: Some(route), ..prompt }
     }

@@ -4,7 +4,6 @@
 //! option that is off, or to a rare case, and are hidden unless something draws attention to them. A line is
 //! *changeable* if one of the bugs that the user can inject would alter it.
 
-use super::CodeRow;
 use crate::explain::pseudocode::{Line, LineId, Pseudocode, StepTrace};
 use crate::model::{Event, Facts, InjectedBug, UiText};
 use crate::tui::action::{LabCommand, MenuKind};
@@ -16,6 +15,25 @@ pub mod command;
 pub(crate) mod keys;
 pub(crate) mod update;
 pub(crate) mod view;
+
+/// A row of the algorithm pane.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CodeRow {
+    Handler(usize),
+    Line(LineId),
+    /// Shows or hides the lines that this cluster does not usually run.
+    ExtensionsToggle,
+}
+
+impl CodeRow {
+    /// The index of the handler that the row belongs to.
+    pub fn handler(self) -> Option<usize> {
+        match self {
+            CodeRow::Handler(index) | CodeRow::Line((index, _)) => Some(index),
+            CodeRow::ExtensionsToggle => None,
+        }
+    }
+}
 
 /// What the user has selected, opened and folded in the pseudocode.
 #[derive(Debug, Default)]

@@ -1,4 +1,4 @@
-//! What the panes and the picture share while they are drawn.
+//! What the panes, the picture and the overlays share while they are drawn.
 
 use super::scroll::Scroll;
 use super::{Pane, Panes, Target};

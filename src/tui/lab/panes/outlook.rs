@@ -12,6 +12,7 @@ use crate::tui::lab::run::LabRun;
 use crate::tui::list::step_wrapping;
 use crate::util::background::Background;
 
+pub(crate) mod keys;
 pub(crate) mod update;
 pub(crate) mod view;
 

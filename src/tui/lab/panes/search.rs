@@ -4,6 +4,8 @@ use super::request::PaneRequest;
 use crate::model::Diagnostic;
 use crate::search::{self, Search, SearchReport};
 use crate::sim::history::MomentId;
+use crate::tui::action::LabCommand;
+use crate::tui::lab::keys::actions::{ActionResult, allow_if};
 use crate::tui::lab::run::LabRun;
 use crate::tui::lab::work_status::WorkStatus;
 use crate::util::background::Background;
@@ -77,6 +79,11 @@ impl SearchTask {
             return WorkStatus::Finished;
         }
         WorkStatus::Running
+    }
+
+    /// What `enter` does.
+    pub(crate) fn enter_action(&self) -> ActionResult {
+        allow_if(self.has_found(), LabCommand::PlayFoundRun, "notice.no-prospect")
     }
 
     /// Ends the search, and plays the run that it has found.

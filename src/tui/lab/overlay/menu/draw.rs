@@ -2,7 +2,7 @@
 
 use super::{Menu, MenuItem};
 use crate::tui::action::UiCommand;
-use crate::tui::lab::context::Context;
+use crate::tui::lab::panes::drawing::PaneContext;
 use crate::tui::widgets::frame::WINDOW_FRAME;
 use crate::tui::widgets::list::{FILTERED_LIST_ROWS, List, ListItem};
 use crate::tui::widgets::paint::Painter;
@@ -12,7 +12,7 @@ use ratatui::layout::Rect;
 
 impl Menu {
     /// The rows that the menu wants inside its frame. With a filter, they do not depend on what is typed.
-    pub(in crate::tui::lab::overlay) fn rows(&self, columns: u16, cx: Context<'_>) -> usize {
+    pub(in crate::tui::lab::overlay) fn rows(&self, columns: u16, cx: PaneContext<'_>) -> usize {
         let list = self.list_of(self.items[..self.main_items].iter(), cx);
         if self.filter_input.is_some() {
             FILTERED_LIST_ROWS + list.max_description_rows(columns)
@@ -25,7 +25,7 @@ impl Menu {
         &self,
         painter: &mut Painter<'_>,
         window: Rect,
-        cx: Context<'_>,
+        cx: PaneContext<'_>,
     ) {
         let catalog = cx.catalog;
         let inner = window.inner(WINDOW_FRAME);
@@ -46,7 +46,7 @@ impl Menu {
     }
 
     /// These items as a list.
-    pub(super) fn list_of<'a>(&self, items: impl Iterator<Item = &'a MenuItem>, cx: Context<'_>) -> List {
+    pub(super) fn list_of<'a>(&self, items: impl Iterator<Item = &'a MenuItem>, cx: PaneContext<'_>) -> List {
         let items = items.enumerate().map(|(index, item)| list_item(item, index, cx));
         List {
             items: items.collect(),
@@ -56,8 +56,8 @@ impl Menu {
     }
 }
 
-fn list_item(item: &MenuItem, index: usize, cx: Context<'_>) -> ListItem {
-    let Context { theme, catalog, .. } = cx;
+fn list_item(item: &MenuItem, index: usize, cx: PaneContext<'_>) -> ListItem {
+    let PaneContext { theme, catalog, .. } = cx;
     let mut sentences: Vec<String> = item.description.iter().map(|text| catalog.format(text)).collect();
     if item.disabled {
         sentences.insert(0, catalog.get("palette.not-now").into());

@@ -13,7 +13,7 @@ use super::{Prompt, SuggestionText};
 use crate::model::UiText;
 use crate::session::describe;
 use crate::tui::action::UiCommand;
-use crate::tui::lab::context::Context;
+use crate::tui::lab::panes::drawing::PaneContext;
 use crate::tui::widgets::frame::SIDE_MARGINS;
 use crate::tui::widgets::list::{List, ListItem, inner_width, window_height};
 use crate::tui::widgets::paint::{Painter, below, to_rect, wrapped_lines};
@@ -37,7 +37,7 @@ enum Above {
 
 impl Prompt {
     /// The rows that the prompt wants above its input, on a screen of this width.
-    pub(in crate::tui::lab::overlay) fn height(&self, screen_width: u16, cx: Context<'_>) -> u16 {
+    pub(in crate::tui::lab::overlay) fn height(&self, screen_width: u16, cx: PaneContext<'_>) -> u16 {
         match self.above(screen_width, cx) {
             Above::Remark(lines) => lines.len() as u16,
             Above::List(list) if list.items.is_empty() => 0,
@@ -50,7 +50,7 @@ impl Prompt {
         &self,
         painter: &mut Painter<'_>,
         window: Rect,
-        cx: Context<'_>,
+        cx: PaneContext<'_>,
     ) {
         let screen = painter.buffer.area;
         let last_row = screen.bottom() - 1;
@@ -81,8 +81,8 @@ impl Prompt {
         self.draw_keys(painter, last_row, input_end);
     }
 
-    fn above(&self, screen_width: u16, cx: Context<'_>) -> Above {
-        let Context { theme, catalog, .. } = cx;
+    fn above(&self, screen_width: u16, cx: PaneContext<'_>) -> Above {
+        let PaneContext { theme, catalog, .. } = cx;
         let columns = usize::from(screen_width) - 2;
         if let Some(note) = self.note() {
             return Above::Remark(wrapped_lines(&catalog.format(&note), columns, theme.warn));
@@ -104,7 +104,7 @@ impl Prompt {
         })
     }
 
-    fn suggestions(&self, cx: Context<'_>) -> List {
+    fn suggestions(&self, cx: PaneContext<'_>) -> List {
         let description = if self.offers_ready_searches() { cx.catalog.get("prompt.search") } else { "" };
         let mut items = Vec::new();
         for (index, choice) in self.completion.suggestions.iter().enumerate() {

@@ -4,11 +4,11 @@
 //! bugs that the user can inject would alter it. A [`LineId`] is the index of a handler with the index of a line in it.
 
 use super::command::AlgorithmCommand;
-use super::{AlgorithmPane, CodeListing};
+use super::{AlgorithmPane, CodeListing, CodeRow};
 use crate::explain::pseudocode::LineId;
 use crate::model::{Event, InjectedBug};
 use crate::tui::lab::panes::request::PaneRequest;
-use crate::tui::lab::panes::{CodeRow, Pane, Panes};
+use crate::tui::lab::panes::{Pane, Panes};
 use crate::tui::lab::run::LabRun;
 use crate::tui::list::step_wrapping;
 use std::cmp::Reverse;

@@ -15,12 +15,12 @@
 //! A *handler* is the code for one kind of event, and can be folded. An [`Entry`] is one line of it as text, and its
 //! *aside* is the remark at its right: a citation, what the line did, or the name of a bug.
 
-use super::{AlgorithmPane, CodeListing};
+use super::{AlgorithmPane, CodeListing, CodeRow};
 use crate::tui::lab::panes::drawing::{
     PaneContext, register_click, register_scrollable_pane, spans_with_styled_keys,
 };
 use crate::tui::lab::panes::verdicts::{self, VerdictsPane};
-use crate::tui::lab::panes::{CodeRow, Pane, Target};
+use crate::tui::lab::panes::{Pane, Target};
 use crate::tui::theme::Theme;
 use crate::tui::widgets::frame::{SIDE_MARGINS, title_row};
 use crate::tui::widgets::paint::{Painter, TextRows, below};

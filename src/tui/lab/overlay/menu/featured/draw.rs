@@ -4,8 +4,8 @@ use super::{Edit, Excerpt, protocol_name};
 use crate::diagram::free_rows::FreeRows;
 use crate::explain::pseudocode::Pseudocode;
 use crate::tui::action::{LabCommand, UiCommand};
-use crate::tui::lab::context::Context;
 use crate::tui::lab::overlay::menu::{Menu, MenuItem};
+use crate::tui::lab::panes::drawing::PaneContext;
 use crate::tui::widgets::list::List;
 use crate::tui::widgets::paint::{Painter, below, split_off_top};
 use crate::util::text_layout::{cut, width, wrap};
@@ -33,7 +33,7 @@ struct Parts {
 
 impl Menu {
     /// The rows that the menu wants inside its frame.
-    pub(in crate::tui::lab::overlay) fn featured_rows(&self, columns: u16, cx: Context<'_>) -> usize {
+    pub(in crate::tui::lab::overlay) fn featured_rows(&self, columns: u16, cx: PaneContext<'_>) -> usize {
         let Parts { list, code, description, list_columns } =
             self.parts(&self.featured_list(cx), columns, cx);
         let change = code + 1 + description;
@@ -44,7 +44,7 @@ impl Menu {
         &self,
         painter: &mut Painter<'_>,
         window: Rect,
-        cx: Context<'_>,
+        cx: PaneContext<'_>,
     ) {
         let title = cx.catalog.get(self.title());
         let inner = painter.window(window, title);
@@ -59,7 +59,7 @@ impl Menu {
     }
 
     /// The items without their descriptions, which stand below the handler.
-    fn featured_list(&self, cx: Context<'_>) -> List {
+    fn featured_list(&self, cx: PaneContext<'_>) -> List {
         let mut list = self.list_of(self.items.iter(), cx);
         for item in &mut list.items {
             item.description.clear();
@@ -67,7 +67,7 @@ impl Menu {
         list
     }
 
-    fn parts(&self, list: &List, columns: u16, cx: Context<'_>) -> Parts {
+    fn parts(&self, list: &List, columns: u16, cx: PaneContext<'_>) -> Parts {
         let beside = columns.saturating_sub(list.width() + GAP_COLUMNS);
         let list_columns = (beside >= MIN_CODE_COLUMNS).then(|| list.width());
         let text_columns = if list_columns.is_some() { beside } else { columns };
@@ -83,12 +83,11 @@ impl Menu {
     }
 
     /// Names the protocols in the upper edge, after this many columns.
-    fn draw_tabs(&self, painter: &mut Painter<'_>, edge: Rect, indent: u16, cx: Context<'_>) {
+    fn draw_tabs(&self, painter: &mut Painter<'_>, edge: Rect, indent: u16, cx: PaneContext<'_>) {
         let mut x = edge.x + indent;
         for entry in &self.tabs {
             let name = entry.profile.name;
-            let style =
-                if name == cx.lab.run.facts().profile.name { cx.theme.highlight } else { cx.theme.dim };
+            let style = if name == cx.run.facts().profile.name { cx.theme.highlight } else { cx.theme.dim };
             let tab = format!(" {} ", cx.catalog.format(&protocol_name(entry)));
             let end = painter.put(edge, (x, edge.y), &tab, style);
 
@@ -115,7 +114,7 @@ impl Parts {
 }
 
 /// Draws what the bug of an item changes, and below that its description.
-fn draw_change(painter: &mut Painter<'_>, mut area: Rect, item: &MenuItem, cx: Context<'_>) {
+fn draw_change(painter: &mut Painter<'_>, mut area: Rect, item: &MenuItem, cx: PaneContext<'_>) {
     if let Some(excerpt) = excerpt_of(item, cx) {
         let wanted_words = description_rows(item, area.width, cx);
         let mut free = FreeRows::new(area.height);
@@ -127,7 +126,7 @@ fn draw_change(painter: &mut Painter<'_>, mut area: Rect, item: &MenuItem, cx: C
 
         // A title alone would say nothing.
         if code > 1 {
-            excerpt.draw(painter, split_off_top(&mut area, code), Pseudocode::of(cx.lab.run.facts().profile));
+            excerpt.draw(painter, split_off_top(&mut area, code), Pseudocode::of(cx.run.facts().profile));
             area = below(area, gap);
         }
     }
@@ -139,15 +138,15 @@ fn draw_change(painter: &mut Painter<'_>, mut area: Rect, item: &MenuItem, cx: C
     }
 }
 
-fn description_rows(item: &MenuItem, columns: u16, cx: Context<'_>) -> u16 {
+fn description_rows(item: &MenuItem, columns: u16, cx: PaneContext<'_>) -> u16 {
     let texts = item.description.iter().map(|text| cx.catalog.format(text));
     texts.map(|text| wrap(&text, columns.into()).len() as u16).sum()
 }
 
 /// The changed handler, if the item is a bug.
-fn excerpt_of(item: &MenuItem, cx: Context<'_>) -> Option<Excerpt> {
+fn excerpt_of(item: &MenuItem, cx: PaneContext<'_>) -> Option<Excerpt> {
     let UiCommand::LabCommand(LabCommand::SetBug { bug, is_injected: _ }) = item.command else { return None };
-    Excerpt::of(bug, cx.lab, cx.catalog)
+    Excerpt::of(bug, cx.run, cx.catalog)
 }
 
 impl Excerpt {
