@@ -71,22 +71,23 @@ impl MenuItem {
 }
 
 fn items_of(kind: MenuKind, lab: &Lab) -> Vec<MenuItem> {
+    let Lab { run, selection, .. } = lab;
     match kind {
         MenuKind::Palette => palette::action_items(lab),
         MenuKind::View => items::views(lab),
         MenuKind::NewRun => items::new_runs(lab),
-        MenuKind::Options => items::options(lab),
-        MenuKind::Network => network::items(lab),
-        MenuKind::FeaturedBugs => bugs::featured(lab),
-        MenuKind::FindBug => bugs::all(lab),
-        MenuKind::LineBugs => bugs::of_selected_line(lab),
-        MenuKind::LeaderToName => items::leader_choices(lab),
+        MenuKind::Options => items::options(run),
+        MenuKind::Network => network::items(run, selection.node),
+        MenuKind::FeaturedBugs => bugs::featured(run),
+        MenuKind::FindBug => bugs::all(run),
+        MenuKind::LineBugs => bugs::of_selected_line(&lab.algorithm, run),
+        MenuKind::LeaderToName => items::leader_choices(run, selection.node),
         MenuKind::Compare => comparisons::items(lab),
-        MenuKind::CompareBug => comparisons::bugs(lab),
-        MenuKind::Why => questions::offered(lab),
-        MenuKind::FindQuestion => questions::all(lab),
+        MenuKind::CompareBug => comparisons::bugs(run),
+        MenuKind::Why => questions::offered(run, selection),
+        MenuKind::FindQuestion => questions::all(run, selection),
         MenuKind::Protocol => items::protocols(),
-        MenuKind::ClusterSize => items::cluster_sizes(lab),
+        MenuKind::ClusterSize => items::cluster_sizes(run),
     }
 }
 
@@ -103,11 +104,11 @@ fn assign_digits(items: &mut [MenuItem]) {
 fn preselected(kind: MenuKind, items: &[MenuItem], lab: &Lab) -> Option<usize> {
     match kind {
         MenuKind::Compare => items.iter().position(|item| item.checked),
-        MenuKind::FeaturedBugs => bugs::next_featured_index(lab),
+        MenuKind::FeaturedBugs => bugs::next_featured_index(&lab.run),
         MenuKind::Network => lab.menu_index_of_hinted_move(items),
         MenuKind::ClusterSize => Some(lab.run.facts().nodes.len() - 1),
         MenuKind::Protocol => {
-            PROTOCOLS.iter().position(|entry| entry.profile.name == items::other_protocol(lab))
+            PROTOCOLS.iter().position(|entry| entry.profile.name == items::other_protocol(&lab.run))
         }
         _ => None,
     }

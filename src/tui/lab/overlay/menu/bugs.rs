@@ -4,19 +4,19 @@ use super::{DIGITS, MenuItem, item};
 use crate::explain::pseudocode::{Line, Pseudocode};
 use crate::model::{InjectedBug, UiText};
 use crate::tui::action::{LabCommand, MenuKind};
-use crate::tui::lab::Lab;
-use crate::tui::lab::panes::CodeRow;
 use crate::tui::lab::panes::algorithm::command::AlgorithmCommand;
+use crate::tui::lab::panes::algorithm::{AlgorithmPane, CodeRow};
+use crate::tui::lab::run::LabRun;
 use crate::tui::lab::story::featured;
 
 /// The featured bugs by their titles, and two items that lead to the others: by line, and by name.
-pub fn featured(lab: &Lab) -> Vec<MenuItem> {
+pub fn featured(run: &LabRun) -> Vec<MenuItem> {
     let mut items = Vec::new();
     let mut last_heading = None;
-    for featured in featured::of(lab.run.facts().profile) {
+    for featured in featured::of(run.facts().profile) {
         let bug = featured.bug;
         // The bug of a story is not in the user's own run, where `enter` leads.
-        let checked = lab.run.facts().injected_bugs.contains(&bug) && !lab.run.can_undo_out_of_bug_story();
+        let checked = run.facts().injected_bugs.contains(&bug) && !run.can_undo_out_of_bug_story();
         items.push(MenuItem {
             heading: Some(featured.heading_key).filter(|heading| last_heading != Some(*heading)),
             checked,
@@ -37,10 +37,10 @@ pub fn featured(lab: &Lab) -> Vec<MenuItem> {
 }
 
 /// The index of the featured bug after that of the story, or else of the one that the user has left.
-pub fn next_featured_index(lab: &Lab) -> Option<usize> {
-    let bugs = || featured::of(lab.run.facts().profile).map(|featured| featured.bug);
-    let Some(story) = lab.run.bug_story() else {
-        return bugs().position(|bug| Some(bug) == lab.run.stories.last_left_bug);
+pub fn next_featured_index(run: &LabRun) -> Option<usize> {
+    let bugs = || featured::of(run.facts().profile).map(|featured| featured.bug);
+    let Some(story) = run.bug_story() else {
+        return bugs().position(|bug| Some(bug) == run.stories.last_left_bug);
     };
 
     let index = bugs().position(|bug| story.subject.bugs.contains(&bug))?;
@@ -48,18 +48,18 @@ pub fn next_featured_index(lab: &Lab) -> Option<usize> {
 }
 
 /// Every bug of the protocol.
-pub fn all(lab: &Lab) -> Vec<MenuItem> {
-    lab.run.facts().profile.bugs().map(|bug| bug_item(bug, lab)).collect()
+pub fn all(run: &LabRun) -> Vec<MenuItem> {
+    run.facts().profile.bugs().map(|bug| bug_item(bug, run)).collect()
 }
 
 /// The bugs of the selected line. The menu covers that line, so each item quotes it.
-pub fn of_selected_line(lab: &Lab) -> Vec<MenuItem> {
-    let listing = lab.algorithm.listing(&lab.run);
+pub fn of_selected_line(pane: &AlgorithmPane, run: &LabRun) -> Vec<MenuItem> {
+    let listing = pane.listing(run);
     let Some(CodeRow::Line(id)) = listing.selected() else { return Vec::new() };
 
     let mut items = Vec::new();
     for bug in listing.bugs_of_selected_line() {
-        let item = bug_item(bug, lab);
+        let item = bug_item(bug, run);
         let mut description = describe_change(listing.code, listing.line(id), bug);
         description.extend(item.description);
         items.push(MenuItem { description, ..item });
@@ -88,14 +88,14 @@ fn describe_change(code: &Pseudocode, line: &Line, bug: &InjectedBug) -> Vec<UiT
 }
 
 /// An item that injects or undoes a bug.
-fn bug_item(bug: &'static InjectedBug, lab: &Lab) -> MenuItem {
+fn bug_item(bug: &'static InjectedBug, run: &LabRun) -> MenuItem {
     let mut description = vec![UiText::plain(format!("bug.{}.about", bug.name))];
     description.extend(bug.seen_in());
 
     let label = UiText::plain("algorithm.bug").with("kind", bug.title());
     let label = label.with("name", String::from(bug.name));
     MenuItem {
-        checked: lab.run.facts().injected_bugs.contains(&bug),
+        checked: run.facts().injected_bugs.contains(&bug),
         description,
         ..item(label, LabCommand::ToggleBug(bug))
     }

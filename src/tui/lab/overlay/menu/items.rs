@@ -6,14 +6,15 @@
 use super::{DIGITS, MenuItem, item, options};
 use crate::catalog::{PROTOCOLS, ProtocolEntry, Setup};
 use crate::model::config::ACCEPTOR_COUNT;
-use crate::model::{Event, MAX_NODES, UiText};
+use crate::model::{Event, MAX_NODES, NodeId, UiText};
 use crate::session::show::{PrintedView, history_views};
 use crate::session::situations::{self, Situation};
 use crate::sim::script::{ClusterCommand, ScriptCommand};
 use crate::tui::action::{LabCommand, UiCommand};
 use crate::tui::lab::Lab;
 use crate::tui::lab::keys::{self, ActionRow, LabAction};
-use crate::tui::lab::panes::{Pane, pages};
+use crate::tui::lab::panes::{Pane, Panes, pages};
+use crate::tui::lab::run::LabRun;
 
 /// The column of an argument in a command that was never typed. Only error messages use it.
 const NO_COLUMN: usize = 1;
@@ -52,16 +53,17 @@ pub fn views(lab: &Lab) -> Vec<MenuItem> {
 
     // Whichever page is open, the item closes it.
     let open_page = panes.side_pane().filter(|side| pages::GUARANTEE_PAGES.contains(side));
-    let guarantees = pane_item(lab, open_page.unwrap_or(Pane::Guarantees)).described("menu.guarantees-about");
+    let guarantees =
+        pane_item(panes, open_page.unwrap_or(Pane::Guarantees)).described("menu.guarantees-about");
 
     let mut items = Vec::new();
     items.extend(
         action_item(lab, LabAction::Sequence).map(|item| MenuItem { checked: panes.has_sequence(), ..item }),
     );
-    items.push(pane_item(lab, Pane::Algorithm));
+    items.push(pane_item(panes, Pane::Algorithm));
     items.push(MenuItem { checked: panes.has_timeline(), ..timeline });
     items.push(MenuItem { label: UiText::plain(Pane::Guarantees.title_key()), ..guarantees });
-    items.push(pane_item(lab, Pane::Clients));
+    items.push(pane_item(panes, Pane::Clients));
     items.extend(action_item(lab, LabAction::Compare).map(|item| MenuItem {
         checked: lab.run.session().twin().is_some(),
         label: "pane.beside".into(),
@@ -75,17 +77,17 @@ pub fn views(lab: &Lab) -> Vec<MenuItem> {
     items
 }
 
-fn pane_item(lab: &Lab, pane: Pane) -> MenuItem {
+fn pane_item(panes: &Panes, pane: Pane) -> MenuItem {
     MenuItem {
-        checked: lab.panes.side_pane() == Some(pane),
+        checked: panes.side_pane() == Some(pane),
         description: vec![UiText::plain(format!("help.{}", pane.name()))],
         ..item(UiText::plain(pane.title_key()), LabCommand::TogglePane(pane))
     }
 }
 
-pub fn printed_view_item(lab: &Lab, view: &PrintedView) -> MenuItem {
+pub fn printed_view_item(panes: &Panes, view: &PrintedView) -> MenuItem {
     MenuItem {
-        checked: lab.panes.side_pane() == Some(Pane::Printed) && lab.panes.printed_view() == view.name,
+        checked: panes.side_pane() == Some(Pane::Printed) && panes.printed_view() == view.name,
         description: vec![UiText::plain(format!("complete.show-{}", view.name))],
         ..item(UiText::plain(format!("pane.{}", view.name)), LabCommand::TogglePrintedView(view.name))
     }
@@ -98,14 +100,14 @@ pub fn new_runs(lab: &Lab) -> Vec<MenuItem> {
         .filter_map(|action| action_item(lab, action))
         .collect();
 
-    let switch =
-        UiText::plain("menu.switch").with("kind", UiText::plain(format!("protocol.{}", other_protocol(lab))));
+    let switch = UiText::plain("menu.switch")
+        .with("kind", UiText::plain(format!("protocol.{}", other_protocol(&lab.run))));
     items.extend(action_item(lab, LabAction::Protocol).map(|item| MenuItem { label: switch, ..item }));
     items.extend(action_item(lab, LabAction::EditLogs));
     for (situation, &key) in
         situations::offered_in(lab.run.facts().profile.name).zip(&DIGITS[FIRST_SITUATION..])
     {
-        items.push(MenuItem { key, ..situation_item(lab, situation) });
+        items.push(MenuItem { key, ..situation_item(&lab.run, situation) });
     }
     items.extend(action_item(lab, LabAction::BothProtocols).map(|item| MenuItem { key: "v", ..item }));
     items.extend(action_item(lab, LabAction::ChooseOptions).map(|item| MenuItem { key: "0", ..item }));
@@ -113,20 +115,20 @@ pub fn new_runs(lab: &Lab) -> Vec<MenuItem> {
 }
 
 /// The options of the protocol. The other form of Paxos comes first, in words.
-pub fn options(lab: &Lab) -> Vec<MenuItem> {
+pub fn options(run: &LabRun) -> Vec<MenuItem> {
     let same_form = options::label(&ACCEPTOR_COUNT, ACCEPTOR_COUNT.default_value);
-    let others = options::items(lab).into_iter().filter(|item| item.label != same_form);
-    other_roles_item(lab).into_iter().chain(others).collect()
+    let others = options::items(run).into_iter().filter(|item| item.label != same_form);
+    other_roles_item(run).into_iter().chain(others).collect()
 }
 
 /// One item for each number of nodes, so that the number is its key. Each starts a new run.
-pub fn cluster_sizes(lab: &Lab) -> Vec<MenuItem> {
-    (1..=usize::from(MAX_NODES)).map(|nodes| size_item(lab, nodes)).collect()
+pub fn cluster_sizes(run: &LabRun) -> Vec<MenuItem> {
+    (1..=usize::from(MAX_NODES)).map(|nodes| size_item(run, nodes)).collect()
 }
 
 /// With separate roles, the number of proposers stays the same as long as that leaves an acceptor.
-fn size_item(lab: &Lab, nodes: usize) -> MenuItem {
-    let config = &lab.run.facts().config;
+fn size_item(run: &LabRun, nodes: usize) -> MenuItem {
+    let config = &run.facts().config;
     let label = UiText::plain("menu.size").with("count", nodes);
     if !config.has_separate_roles() {
         return item(label, new_cluster(None, nodes, None));
@@ -141,14 +143,14 @@ fn size_item(lab: &Lab, nodes: usize) -> MenuItem {
 }
 
 /// In Paxos, the item that separates proposers from acceptors, or combines them again.
-fn other_roles_item(lab: &Lab) -> Option<MenuItem> {
-    if !lab.run.facts().config.has_separate_roles() {
-        let action = separate_roles(lab.run.session().setup().clone(), None)?;
+fn other_roles_item(run: &LabRun) -> Option<MenuItem> {
+    if !run.facts().config.has_separate_roles() {
+        let action = separate_roles(run.session().setup().clone(), None)?;
         return Some(
             item(UiText::plain("menu.separate-roles"), action).described("menu.separate-roles-about"),
         );
     }
-    let action = new_cluster(None, lab.run.facts().nodes.len(), Some(ACCEPTOR_COUNT.default_value));
+    let action = new_cluster(None, run.facts().nodes.len(), Some(ACCEPTOR_COUNT.default_value));
     Some(item(UiText::plain("menu.combined-roles"), action).described("menu.combined-roles-about"))
 }
 
@@ -171,15 +173,15 @@ fn new_cluster(protocol: Option<&str>, nodes: usize, acceptors: Option<&str>) ->
 }
 
 /// The protocol that the menu for a new run names, and that the list of protocols opens at.
-pub fn other_protocol(lab: &Lab) -> &'static str {
+pub fn other_protocol(run: &LabRun) -> &'static str {
     let mut names = PROTOCOLS.iter().map(|entry| entry.profile.name);
-    names.find(|name| *name != lab.run.facts().profile.name).unwrap_or(lab.run.facts().profile.name)
+    names.find(|name| *name != run.facts().profile.name).unwrap_or(run.facts().profile.name)
 }
 
 /// The item that opens a prepared situation. A classic one of another protocol says that it switches the protocol.
-pub fn situation_item(lab: &Lab, situation: &'static Situation) -> MenuItem {
+pub fn situation_item(run: &LabRun, situation: &'static Situation) -> MenuItem {
     let protocol_key = match situation.protocol() {
-        other if other != lab.run.facts().profile.name && situation.is_offered_in_all_labs => {
+        other if other != run.facts().profile.name && situation.is_offered_in_all_labs => {
             format!("menu.switches-to-{other}")
         }
         protocol => format!("protocol.{protocol}"),
@@ -189,7 +191,7 @@ pub fn situation_item(lab: &Lab, situation: &'static Situation) -> MenuItem {
     let description = vec![UiText::plain(format!("situation.{}-about", situation.name))];
     MenuItem {
         description,
-        ..item(label, LabCommand::OpenSituation(situation.for_cluster(&lab.run.facts().config)))
+        ..item(label, LabCommand::OpenSituation(situation.for_cluster(&run.facts().config)))
     }
 }
 
@@ -215,13 +217,13 @@ fn protocol_item(entry: &'static ProtocolEntry) -> MenuItem {
 
 /// The nodes that the selected node may name as leader when its timer fires. Only an injected bug offers this
 /// choice.
-pub fn leader_choices(lab: &Lab) -> Vec<MenuItem> {
-    let node = lab.run.facts().node(lab.selection.node);
+pub fn leader_choices(run: &LabRun, selected: NodeId) -> Vec<MenuItem> {
+    let node = run.facts().node(selected);
     let Some((timer, _)) = node.and_then(|node| node.timers.first()) else { return Vec::new() };
 
     let mut items = Vec::new();
-    for leader in lab.run.session().cluster().timeout_choices(timer).iter() {
-        let command = ScriptCommand::Event(Event::Timeout(lab.selection.node, timer, Some(leader)));
+    for leader in run.session().cluster().timeout_choices(timer).iter() {
+        let command = ScriptCommand::Event(Event::Timeout(selected, timer, Some(leader)));
         items.push(item(untranslated_label(command.to_string()), LabCommand::Run(command)));
     }
     items

@@ -48,13 +48,13 @@ const ON_SELECTION: [LabAction; 16] = [
 pub fn search_only_items(lab: &Lab) -> Vec<MenuItem> {
     let mut items: Vec<MenuItem> = ThemeName::all().map(theme_item).collect();
     items.extend(node_items(lab));
-    items.extend(history_views(lab.run.facts().profile).map(|view| printed_view_item(lab, view)));
+    items.extend(history_views(lab.run.facts().profile).map(|view| printed_view_item(&lab.panes, view)));
 
-    items.extend(questions::all(lab));
+    items.extend(questions::all(&lab.run, &lab.selection));
     if lab.run.mode.why_forbidden(&ScriptCommand::Reset).is_none() {
-        items.extend(cluster_sizes(lab));
-        items.extend(options::items(lab));
-        items.extend(situations::all().map(|situation| situation_item(lab, situation)));
+        items.extend(cluster_sizes(&lab.run));
+        items.extend(options::items(&lab.run));
+        items.extend(situations::all().map(|situation| situation_item(&lab.run, situation)));
     }
 
     let lines =
@@ -83,7 +83,9 @@ pub fn action_items(lab: &Lab) -> Vec<MenuItem> {
         }
     }
 
-    items.extend(network::items(lab).into_iter().map(|item| MenuItem { key: "", ..item }));
+    items.extend(
+        network::items(&lab.run, lab.selection.node).into_iter().map(|item| MenuItem { key: "", ..item }),
+    );
 
     // A web page cannot quit.
     if IN_BROWSER {

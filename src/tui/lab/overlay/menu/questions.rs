@@ -4,14 +4,15 @@ use super::{MenuItem, item};
 use crate::explain::why::question::{self, Question, QuestionCollector, ScreenContext};
 use crate::model::UiText;
 use crate::tui::action::{LabCommand, MenuKind};
-use crate::tui::lab::Lab;
 use crate::tui::lab::panes::explanation::command::ExplanationCommand;
+use crate::tui::lab::run::LabRun;
+use crate::tui::lab::selection::Selection;
 
 /// The few questions that matter most now, and the way to all others.
-pub fn offered(lab: &Lab) -> Vec<MenuItem> {
-    let history = lab.run.session().history();
-    let mut questions = survey(lab).offered();
-    if let Some((opening, moments)) = &lab.run.question_about_opened_run
+pub fn offered(run: &LabRun, selection: &Selection) -> Vec<MenuItem> {
+    let history = run.session().history();
+    let mut questions = survey(run, selection).offered();
+    if let Some((opening, moments)) = &run.question_about_opened_run
         && *moments == history.len()
     {
         questions.insert(0, opening.clone());
@@ -25,28 +26,27 @@ pub fn offered(lab: &Lab) -> Vec<MenuItem> {
 }
 
 /// Every question that can be asked now.
-pub fn all(lab: &Lab) -> Vec<MenuItem> {
-    survey(lab).all().into_iter().map(question_item).collect()
+pub fn all(run: &LabRun, selection: &Selection) -> Vec<MenuItem> {
+    survey(run, selection).all().into_iter().map(question_item).collect()
 }
 
-fn survey(lab: &Lab) -> QuestionCollector<'_> {
+fn survey<'a>(run: &'a LabRun, selection: &Selection) -> QuestionCollector<'a> {
     QuestionCollector::new(
-        lab.run.session().history(),
-        lab.run.facts(),
-        focus(lab),
-        lab.run.cache().narration.description(),
+        run.session().history(),
+        run.facts(),
+        screen_context(run, selection),
+        run.cache().narration.description(),
     )
 }
 
 /// What the user is looking at, which decides what the questions are about.
-fn focus(lab: &Lab) -> ScreenContext {
+fn screen_context(run: &LabRun, selection: &Selection) -> ScreenContext {
     ScreenContext {
-        first_explained_step: lab
-            .run
+        first_explained_step: run
             .shown_explanation()
-            .map_or(lab.run.facts().step, |explanation| explanation.first_step),
-        selected_node: lab.selection.node,
-        selected_message: lab.selection.message(&lab.run).map(|in_flight| in_flight.message.id()),
+            .map_or(run.facts().step, |explanation| explanation.first_step),
+        selected_node: selection.node,
+        selected_message: selection.message(run).map(|in_flight| in_flight.message.id()),
     }
 }
 
