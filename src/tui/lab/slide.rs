@@ -9,7 +9,8 @@ use crate::storage::journal::Journal;
 use crate::tui::lab::context::Context;
 use crate::tui::lab::layout::LaneRows;
 use crate::tui::lab::run::narration::{ReachedBy, is_deliberate_drop};
-use crate::tui::lab::{Lab, status, view};
+use crate::tui::lab::status::safety;
+use crate::tui::lab::{Lab, view};
 use crate::tui::widgets::frame::SIDE_MARGINS;
 use crate::tui::widgets::paint::{Painter, Wording};
 use ratatui::layout::{Constraint, Layout, Rect};
@@ -69,7 +70,7 @@ pub fn draw(painter: &mut Painter<'_>, lab: &Lab) {
     let below_tracker = Rect { y: top.bottom(), ..top };
     painter.paragraph(
         below_tracker.inner(SIDE_MARGINS),
-        &status::injected_bugs(cx, Wording::Full),
+        &safety::injected_bugs(cx.for_pane(), Wording::Full),
         cx.theme.warn,
     );
     map::draw(painter, lanes, rows, cx.lab.map_state(), cx.for_pane());

@@ -6,7 +6,7 @@ use crate::model::UiText;
 use crate::tui::lab::context::Context;
 use crate::tui::lab::panes::Pane;
 use crate::tui::lab::panes::drawing::register_click;
-use crate::tui::lab::status;
+use crate::tui::lab::status::safety;
 use crate::tui::widgets::lanes::{RowTag, WholeRunView};
 use crate::tui::widgets::paint::Painter;
 use crate::tui::widgets::touch::capitalized;
@@ -39,7 +39,7 @@ impl StoryEnding {
         let Context { catalog, lab, .. } = cx;
         let story = lab.pictured_story().filter(|story| story.last_step == lab.run.facts().step)?;
 
-        let verdict = match (story.version, &story.subject.failing_run, status::violation(cx)) {
+        let verdict = match (story.version, &story.subject.failing_run, safety::violation(cx.for_pane())) {
             (StoryVersion::WithBugs, Some(finding), _) if story.subject.violated_guarantee.is_none() => {
                 capitalized(&wording::describe_failure(finding, catalog))
             }
