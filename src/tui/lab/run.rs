@@ -4,7 +4,6 @@
 //! tree. [`Facts`] are the state of the cluster at one moment, in a form that is the same for every protocol.
 
 use super::mode::Mode;
-use super::phases::Phases;
 use super::story::BugStories;
 use crate::diagram::trail::Trail;
 use crate::experiments::tradeoffs::seconds;
@@ -18,6 +17,7 @@ use cache::Cache;
 use change::RunChange;
 use compared::ComparedRun;
 use narration::KeyNarration;
+use phases::Phases;
 use std::sync::Arc;
 use undo::UndoStack;
 
@@ -32,6 +32,7 @@ pub(crate) mod narration;
 pub(crate) mod network;
 mod past_keys;
 pub(crate) mod pending;
+pub mod phases;
 pub mod requests;
 mod rewind;
 pub(super) mod step_copy;

@@ -1,26 +1,12 @@
 //! The one way to change the lab's run: [`LabRun::change`].
 //!
-//! Each method of the [`RunEditor`] notes what it has made [`Outdated`], and that is computed again when the change
-//! ends. So many steps cost one pass, and no caller has to know what follows from them.
+//! Each method of the [`RunEditor`] notes what it has made [outdated](super::editor::Outdated), and that is computed
+//! again when the change ends. So many steps cost one pass, and no caller has to know what follows from them.
 
 use super::LabRun;
 use super::editor::RunEditor;
-use super::narration::ReachedBy;
+use super::phases::PlayedPhase;
 use crate::session::{CommandError, Session};
-use crate::tui::lab::phases::PlayedPhase;
-
-/// What a change has to compute again when it ends.
-#[derive(Debug, Default)]
-pub(super) struct Outdated {
-    /// The facts and all that follows from them, with the way in which the run has reached its step.
-    pub step: Option<ReachedBy>,
-    /// The phase that has led there, which still lacks its narration.
-    pub phase: Option<PlayedPhase>,
-    /// The tracker and the table.
-    pub overview: bool,
-    /// The trail and the compared run.
-    pub trails: bool,
-}
 
 /// What a change has done to the run, for the panes to [follow](crate::tui::lab::Lab::follow).
 #[derive(Debug, Default)]

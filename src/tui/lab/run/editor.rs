@@ -2,19 +2,35 @@
 //! run can be resumed.
 
 use super::LabRun;
-use super::change::Outdated;
-use super::narration::ReachedBy;
+use super::narration::{KeyNarration, ReachedBy};
+use super::phases::PlayedPhase;
 use crate::catalog::Setup;
 use crate::model::Diagnostic;
 use crate::session::export::SavedPosition;
 use crate::session::multi_step::MultiStepCommand;
 use crate::session::phase::PhasePlan;
 use crate::session::{CommandError, Outcome, Session};
+use crate::sim::Step;
+use crate::sim::history::MomentId;
 use crate::sim::script::ScriptCommand;
 use crate::storage::journal::Journal;
+use crate::tui::lab::mode::{Mode, Task};
 use crate::tui::lab::work_status::WorkStatus;
 use crate::tui::terminal::until;
 use std::time::Duration;
+
+/// What a change has to compute again when it ends.
+#[derive(Debug, Default)]
+pub(super) struct Outdated {
+    /// The facts and all that follows from them, with the way in which the run has reached its step.
+    pub step: Option<ReachedBy>,
+    /// The phase that has led there, which still lacks its narration.
+    pub phase: Option<PlayedPhase>,
+    /// The tracker and the table.
+    pub overview: bool,
+    /// The trail and the compared run.
+    pub trails: bool,
+}
 
 /// A [`LabRun`] during a [change](LabRun::change).
 #[derive(Debug)]
@@ -49,6 +65,32 @@ impl<'a> RunEditor<'a> {
     /// Says how the run has reached the step at which the change ends, which decides the words about it.
     pub(crate) fn narrate_as(&mut self, reached_by: ReachedBy) {
         self.outdated.step = Some(reached_by);
+    }
+
+    /// Explains the steps that have just been played as one phase. Going back by phase returns to `key_pressed_at`.
+    pub(crate) fn narrate_phase(&mut self, key_pressed_at: MomentId, steps: &[Step]) {
+        let (began, steps) = match self.interrupted_part(key_pressed_at, steps) {
+            Some(earlier) => (earlier.narration.start_moment, [&earlier.steps, steps].concat()),
+            None => (key_pressed_at, steps.to_vec()),
+        };
+
+        self.narrate_as(ReachedBy::Phase { from: began, steps: steps.len() });
+        if !steps.is_empty() {
+            self.outdated.phase =
+                Some(PlayedPhase { key_pressed_at, steps, narration: KeyNarration::default() });
+        }
+    }
+
+    /// If these steps only finish a phase that a violation has stopped at `from`, the earlier steps of that phase.
+    /// Without them, a side issue would lead the explanation.
+    fn interrupted_part(&self, from: MomentId, rest: &[Step]) -> Option<&PlayedPhase> {
+        // The passages of a script are explained one by one.
+        let earlier = self.run.phases.played.get(&from).filter(|_| self.run.phases.captions.is_none())?;
+        let (last, next) = (earlier.steps.last()?, rest.first()?);
+
+        let follows_violation = !last.is_correct() && next.number == last.number + 1;
+        let is_rest = follows_violation && self.session().steps_in_phase() > rest.len() as u64;
+        (is_rest && rest.iter().all(Step::is_correct)).then_some(earlier)
     }
 
     /// Attempts something that may be refused. If it fails without leaving the step, the run stays as it is shown.
@@ -165,6 +207,13 @@ impl<'a> RunEditor<'a> {
         self.session_mut().add_runs_of(other)?;
         self.run.journal.start_again(&self.run.session.script_with_blank_runs());
         Ok(())
+    }
+
+    /// Opens the run for an exercise, whose page may have introduced only some of the terms.
+    pub(crate) fn begin_exercise(&mut self, task: Task) {
+        self.run.mode = Mode::Exercise(task);
+        self.run.reword_for_task();
+        self.outdated.overview = true;
     }
 
     /// Makes the following lines typed ones, even if they follow a stored script.

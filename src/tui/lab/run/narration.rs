@@ -10,14 +10,11 @@
 //! | The marks on cards and logs, and the bright rows of the trail | The moment at which the key began |
 
 use super::LabRun;
-use super::editor::RunEditor;
 use crate::explain::step::{Explanation, StepContext, StepDescription};
 use crate::model::{AnyEnvelope, Event, Facts, UiText};
 use crate::sim::Step;
 use crate::sim::history::timeline::Timeline;
 use crate::sim::history::{History, MomentId};
-use crate::tui::lab::mode::{Mode, Task};
-use crate::tui::lab::phases::PlayedPhase;
 use std::sync::Arc;
 
 /// What a key did.
@@ -198,41 +195,6 @@ impl LabRun {
     pub(crate) fn explained_message(&self) -> Option<&dyn AnyEnvelope> {
         let step = &self.cache.narration.description()?.step;
         step.message.as_deref().or(step.sent.first().map(|message| &**message))
-    }
-}
-
-impl RunEditor<'_> {
-    /// Opens the run for an exercise, whose page may have introduced only some of the terms.
-    pub(crate) fn begin_exercise(&mut self, task: Task) {
-        self.run.mode = Mode::Exercise(task);
-        self.run.reword_for_task();
-        self.outdated.overview = true;
-    }
-
-    /// Explains the steps that have just been played as one phase. Going back by phase returns to `key_pressed_at`.
-    pub(crate) fn narrate_phase(&mut self, key_pressed_at: MomentId, steps: &[Step]) {
-        let (began, steps) = match self.interrupted_part(key_pressed_at, steps) {
-            Some(earlier) => (earlier.narration.start_moment, [&earlier.steps, steps].concat()),
-            None => (key_pressed_at, steps.to_vec()),
-        };
-
-        self.narrate_as(ReachedBy::Phase { from: began, steps: steps.len() });
-        if !steps.is_empty() {
-            self.outdated.phase =
-                Some(PlayedPhase { key_pressed_at, steps, narration: KeyNarration::default() });
-        }
-    }
-
-    /// If these steps only finish a phase that a violation has stopped at `from`, the earlier steps of that phase.
-    /// Without them, a side issue would lead the explanation.
-    fn interrupted_part(&self, from: MomentId, rest: &[Step]) -> Option<&PlayedPhase> {
-        // The passages of a script are explained one by one.
-        let earlier = self.run.phases.played.get(&from).filter(|_| self.run.phases.captions.is_none())?;
-        let (last, next) = (earlier.steps.last()?, rest.first()?);
-
-        let follows_violation = !last.is_correct() && next.number == last.number + 1;
-        let is_rest = follows_violation && self.session().steps_in_phase() > rest.len() as u64;
-        (is_rest && rest.iter().all(Step::is_correct)).then_some(earlier)
     }
 }
 

@@ -9,6 +9,7 @@ use super::LabRun;
 use super::captions::Captions;
 use super::editor::RunEditor;
 use super::narration::{KeyNarration, ReachedBy};
+use super::phases::OpenSituation;
 use crate::catalog::Setup;
 use crate::model::{Event, NodeId, UiText};
 use crate::session::{CommandError, Session};
@@ -16,7 +17,6 @@ use crate::sim::history::timeline::Timeline;
 use crate::sim::history::{History, MomentId};
 use crate::sim::script::ScriptCommand;
 use crate::teaching::lesson::runner::Bookmark;
-use crate::tui::lab::phases::OpenSituation;
 use std::sync::Arc;
 
 /// A point in one of the session's runs.
