@@ -119,7 +119,7 @@ impl Advisor<'_> {
 
     /// The hint for the current state. The first case that applies decides.
     pub(crate) fn next_action_hint(&self) -> Option<UiText> {
-        if self.run.mode.task().is_some() || self.run.shows_trace() {
+        if !self.run.mode.gives_advice() || self.run.shows_trace() {
             return None;
         }
         if self.is_playing {

@@ -1,10 +1,14 @@
 //! What the lab is open for: free play, an exercise or a mission.
+//!
+//! The methods of [`Mode`] say what each allows, and [`update`] has the commands whose meaning depends on it.
 
 use super::mission::{MissionStage, MissionStatus};
 use crate::model::UiText;
 use crate::sim::script::ScriptCommand;
 use crate::teaching::lesson::{Lesson, Runner};
 use std::sync::Arc;
+
+mod update;
 
 #[derive(Debug)]
 pub enum Mode {
@@ -79,6 +83,26 @@ impl Mode {
     /// Whether a page has opened the lab to show one run, so that the way back must be in view.
     pub(crate) fn is_opened_for_one_run(&self) -> bool {
         matches!(self, Mode::FactCheck | Mode::AfterLesson)
+    }
+
+    /// Whether the user may leave the run for one that the lab opens, such as a file, a given state or a failing run.
+    pub(crate) fn allows_other_runs(&self) -> bool {
+        self.task().is_none()
+    }
+
+    /// Whether the user may search for a run, or change the rules. That would solve a mission.
+    pub(crate) fn allows_searches_and_bugs(&self) -> bool {
+        self.mission().is_none()
+    }
+
+    /// Whether the lab suggests what to try next. A task has its own goals.
+    pub(crate) fn gives_advice(&self) -> bool {
+        self.task().is_none()
+    }
+
+    /// Whether the lab sends requests and wakes nodes by itself. In a task, only the learner acts.
+    pub(crate) fn acts_for_user(&self) -> bool {
+        self.task().is_none()
     }
 
     /// Why the lesson forbids a command, if it does.

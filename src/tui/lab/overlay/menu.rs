@@ -165,7 +165,7 @@ impl Menu {
             assign_digits(&mut items);
         }
 
-        let offers_lessons = kind == MenuKind::Palette && lab.run.mode.task().is_none();
+        let offers_lessons = kind == MenuKind::Palette && lab.run.mode.allows_other_runs();
         let mut menu = Menu {
             kind,
             selected: preselected(kind, &items, lab).unwrap_or(0),

@@ -10,8 +10,7 @@ impl LabRun {
     /// The event that `space` causes if no message or timer is pending: a client request, or else whatever gets
     /// a node running again. It is journaled like any other event, so saved runs do not depend on this choice.
     pub fn event_for_idle_cluster(&self, selected: NodeId) -> Option<Event> {
-        // In a lesson's task, only the learner acts.
-        if self.mode.task().is_some() {
+        if !self.mode.acts_for_user() {
             return None;
         }
         if self.is_replaying() || self.has_scheduled_event() {

@@ -54,7 +54,7 @@ impl LabRun {
     /// Whether this kind of run can have automatic writes.
     pub(crate) fn takes_automatic_writes(&self) -> bool {
         !self.facts.profile.liveness.is_single_decree
-            && self.mode.task().is_none()
+            && self.mode.acts_for_user()
             && self.session.setup().recording.is_none()
     }
 
