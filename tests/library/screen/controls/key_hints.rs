@@ -14,7 +14,7 @@ use synod::tui::app::bindings::{binding, help_keys};
 use synod::tui::app::{LoopRequest, State};
 use synod::tui::home::navigation;
 use synod::tui::lab::Lab;
-use synod::tui::lab::keys::{self, Mode, help_lines};
+use synod::tui::lab::keys::{self, KeySet, help_lines};
 use synod::tui::lab::overlay::Overlay;
 use synod::tui::lab::panes::Pane;
 
@@ -189,7 +189,7 @@ fn every_key_that_the_help_lists_does_something() {
 
 #[test]
 fn the_help_lists_every_key_once() {
-    for &mode in Mode::VARIANTS {
+    for &mode in KeySet::VARIANTS {
         for key in mode.rows().filter_map(|row| row.key_label()) {
             let covers = |label: &&str| {
                 *label == key

@@ -15,7 +15,7 @@ use crate::teaching::lesson::library::LessonCard;
 use crate::tui::action::{LabCommand, UiCommand};
 use crate::tui::home::theme_texts;
 use crate::tui::lab::Lab;
-use crate::tui::lab::keys::{self, ActionRow, LabAction, Mode};
+use crate::tui::lab::keys::{self, ActionRow, KeySet, LabAction};
 use crate::tui::lab::panes::Target;
 use crate::tui::terminal::IN_BROWSER;
 use crate::tui::theme::ThemeName;
@@ -66,7 +66,7 @@ pub fn search_only_items(lab: &Lab) -> Vec<MenuItem> {
 /// The rows of the table of actions, and the faults of the network. The palette lists these while nothing is typed.
 pub fn action_items(lab: &Lab) -> Vec<MenuItem> {
     let mut rows: Vec<&ActionRow> =
-        Mode::of(lab).rows().filter(|row| row.exists_in_protocol(lab.run.facts().profile)).collect();
+        KeySet::of(lab).rows().filter(|row| row.exists_in_protocol(lab.run.facts().profile)).collect();
     rows.sort_by_key(|row| {
         ON_SELECTION.iter().position(|action| *action == row.action).unwrap_or(usize::MAX)
     });
