@@ -156,8 +156,8 @@ pub enum LabCommand {
         bug: &'static InjectedBug,
         is_injected: bool,
     },
-    /// Play the story of a featured bug.
-    PlayBugStory(&'static InjectedBug),
+    /// Play the demo of a featured bug.
+    PlayBugDemo(&'static InjectedBug),
     /// Open a new lab of the protocol with this name, with the menu of its featured bugs.
     OpenBugMenuOf(&'static str),
     /// Run to the next important change.
@@ -205,8 +205,8 @@ pub enum LabCommand {
     SaveTrailAsSvg,
     /// Play the run that the search has found.
     PlayFoundRun,
-    /// Play a run in which the injected bugs fail, or the next part of its story.
-    AdvanceBugStory,
+    /// Play a run in which the injected bugs fail, or the next part of its demo.
+    AdvanceBugDemo,
     /// Play a run that leads to the selected row of the outlook.
     PlaySelectedOutcome,
     Explanation(ExplanationCommand),

@@ -3,8 +3,8 @@
 use crate::folders::paths_in;
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
+use synod::tui::lab::demo::featured;
 use synod::tui::lab::keys::help_lines;
-use synod::tui::lab::story::featured;
 
 /// The keys for prepared situations, variants of texts, short help lines, and the harm that bugs do.
 pub fn of_lab() -> Vec<String> {

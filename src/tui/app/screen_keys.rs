@@ -128,7 +128,7 @@ fn in_lab(state: &State, key: KeyEvent) -> Option<Binding> {
     if key.code == KeyCode::Enter && is_done {
         return bind("keys.go-on", UiCommand::LabCommand(LabCommand::ContinueLesson));
     }
-    if key == KeyCode::Enter.into() && lab.enter_advances_bug_story() {
+    if key == KeyCode::Enter.into() && lab.enter_advances_bug_demo() {
         return in_lab(state, KeyCode::Char('g').into());
     }
     if key.code == KeyCode::Esc {

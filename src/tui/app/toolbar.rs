@@ -92,7 +92,7 @@ fn back_and_forward(state: &State) -> Vec<Item> {
         Screen::Lab(lab) => {
             let forward = if lab.run.mode.is_task_solved() {
                 main("space", "keys.go-on")
-            } else if lab.run.is_in_bug_story() {
+            } else if lab.run.is_in_bug_demo() {
                 main("g", "keys.go-on")
             } else {
                 main("→", "keys.phase")

@@ -55,7 +55,7 @@ impl Lab {
             }
             PollResult::AwaitedAnswer => {
                 self.update_hint();
-                self.keeping_resumable_run(Lab::advance_bug_story);
+                self.keeping_resumable_run(Lab::advance_bug_demo);
                 WorkStatus::Finished
             }
         }

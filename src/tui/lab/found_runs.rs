@@ -1,11 +1,11 @@
 //! Plays a run that a search has found in a new branch of the history, so that the user can step through it.
 
+use super::demo::BugDemo;
+use super::demo::keys::advance_bug_demo;
 use super::keys::actions::ActionResult;
 use super::panes::Pane;
 use super::panes::outlook::keys::play_selected_outcome;
 use super::run::editor::RunEditor;
-use super::story::BugStory;
-use super::story::keys::advance_bug_story;
 use super::{Lab, Notice};
 use crate::model::UiText;
 use crate::session::{CommandError, FOUND_BRANCH};
@@ -16,8 +16,8 @@ use crate::sim::script::ScriptCommand;
 struct FoundBranch {
     name: String,
     start: MomentId,
-    /// Whether it has become a story. The run is then still at its end.
-    is_story: bool,
+    /// Whether it has become a demo. The run is then still at its end.
+    is_demo: bool,
 }
 
 impl Lab {
@@ -52,7 +52,7 @@ impl Lab {
         }
 
         let (recorded, change) = match self.run.change(record) {
-            (Ok(branch), change) if branch.is_story => {
+            (Ok(branch), change) if branch.is_demo => {
                 self.follow(change);
                 self.run.change(|editor| editor.run(ScriptCommand::Goto(branch.start as u64)).map(|_| branch))
             }
@@ -70,7 +70,7 @@ impl Lab {
     }
 }
 
-/// Runs commands in a new branch from `start`. Goes back there, unless they make a story, which is opened at its end.
+/// Runs commands in a new branch from `start`. Goes back there, unless they make a demo, which is opened at its end.
 fn record_branch(
     editor: &mut RunEditor<'_>,
     start: MomentId,
@@ -82,21 +82,21 @@ fn record_branch(
         editor.run(command.clone())?;
     }
 
-    let story = BugStory::of_violation(editor.run_with_earlier_facts());
-    let is_story = story.is_some();
-    if let Some(story) = story {
-        editor.set_bug_story(story);
+    let demo = BugDemo::of_violation(editor.run_with_earlier_facts());
+    let is_demo = demo.is_some();
+    if let Some(demo) = demo {
+        editor.set_bug_demo(demo);
     } else {
         editor.run(ScriptCommand::Goto(start as u64))?;
     }
-    Ok(FoundBranch { name, start, is_story })
+    Ok(FoundBranch { name, start, is_demo })
 }
 
 /// What `enter` does to play the run that a search, a verdict or the selected outcome leads to.
 pub(super) fn play_found(lab: &Lab) -> ActionResult {
     match &lab.search {
         Some(task) => task.enter_action(),
-        None if lab.panes.focus() == Pane::Verdicts => advance_bug_story(lab),
+        None if lab.panes.focus() == Pane::Verdicts => advance_bug_demo(lab),
         None => play_selected_outcome(&lab.outlook, &lab.run, &lab.panes),
     }
 }

@@ -128,8 +128,8 @@ impl Advisor<'_> {
         if let Some(conclusion) = self.run.situation_conclusion() {
             return Some(conclusion);
         }
-        if let Some(story) = self.run.bug_story() {
-            return Some(self.run.bug_story_hint(story));
+        if let Some(demo) = self.run.bug_demo() {
+            return Some(self.run.bug_demo_hint(demo));
         }
         if self.verdicts.failing_run(self.run, self.panes).is_some()
             || (verdicts::are_shown(self.run, self.panes) && self.run.timer_bug_situation().is_some())
@@ -210,7 +210,7 @@ impl Advisor<'_> {
         }
     }
 
-    /// Right after a bug is injected, offers its story. After the story, offers the way back to a healthy cluster.
+    /// Right after a bug is injected, offers its demo. After the demo, offers the way back to a healthy cluster.
     fn injection_hint(&self) -> Option<UiText> {
         let is_injection = matches!(self.run.session().history().last_step()?.event, Event::InjectBug(_));
         if !is_injection

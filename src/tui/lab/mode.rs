@@ -20,7 +20,7 @@ pub enum Mode {
     FromTradeoffChart,
     /// Free play in the run that settles a claim of the fact-check, to which it returns.
     FactCheck,
-    /// Free play in the story or the comparison that the last page of a lesson offers, to which it returns.
+    /// Free play in the demo or the comparison that the last page of a lesson offers, to which it returns.
     AfterLesson,
     Exercise(Task),
     Mission(Task, MissionStatus),

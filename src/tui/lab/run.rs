@@ -3,8 +3,8 @@
 //! The run's history is a tree, because the user can go back and try something else, and a *moment* is a node of that
 //! tree. [`Facts`] are the state of the cluster at one moment, in a form that is the same for every protocol.
 
+use super::demo::BugDemos;
 use super::mode::Mode;
-use super::story::BugStories;
 use crate::diagram::trail::Trail;
 use crate::experiments::tradeoffs::seconds;
 use crate::explain::why::question::Question;
@@ -25,6 +25,7 @@ pub mod cache;
 pub(crate) mod captions;
 pub mod change;
 pub(super) mod compared;
+mod demos;
 pub(super) mod editor;
 pub(super) mod held_lanes;
 mod idle;
@@ -36,7 +37,6 @@ pub mod phases;
 pub mod requests;
 mod rewind;
 pub(super) mod step_copy;
-mod stories;
 pub(super) mod trail;
 pub(super) mod undo;
 
@@ -60,7 +60,7 @@ pub struct LabRun {
     pub journal: Journal,
     pub mode: Mode,
     pub phases: Phases,
-    pub(super) stories: BugStories,
+    pub(super) demos: BugDemos,
     /// A question about the run as it was opened, and the size of its history then. `w` offers it until the run changes.
     pub(crate) question_about_opened_run: Option<(Question, usize)>,
     /// Whether it was opened without a run that the user has brought, such as a file.
@@ -83,7 +83,7 @@ impl LabRun {
             undo_stack: UndoStack::new(session.history()),
             mode: Mode::Free { title: Vec::new() },
             phases: Phases::default(),
-            stories: BugStories::default(),
+            demos: BugDemos::default(),
             question_about_opened_run: None,
             is_default_run: false,
             opened_run: None,
@@ -144,7 +144,7 @@ impl LabRun {
 
     /// A value for a client's request: the first one that was not used before on this path.
     pub fn next_unused_value(&self) -> String {
-        self.unused_story_value().unwrap_or_else(|| self.cache.next_unused_command.clone())
+        self.unused_mission_value().unwrap_or_else(|| self.cache.next_unused_command.clone())
     }
 
     /// The simulated time, if it is shown.

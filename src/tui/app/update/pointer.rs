@@ -69,7 +69,7 @@ fn click(state: &mut State, previous_click: Option<UiCommand>, command: UiComman
     // A click on a featured bug shows it failing. Its digit injects it.
     if let UiCommand::OpenIndex(index) = command
         && let Some(Overlay::Menu(menu)) = state.screens.overlay()
-        && let Some(watch) = state.screens.lab().and_then(|lab| menu.play_story_command(index, &lab.run))
+        && let Some(watch) = state.screens.lab().and_then(|lab| menu.play_demo_command(index, &lab.run))
     {
         return perform(state, watch);
     }

@@ -42,12 +42,12 @@ pub(in crate::tui::lab) struct RowNeeds {
     pub has_crowded_explanation: bool,
     /// Whether the notice needs a second row of its own.
     pub has_long_notice: bool,
-    pub bug_story: Option<BugStoryRows>,
+    pub bug_demo: Option<BugDemoRows>,
 }
 
-/// What the picture of a story has to show.
+/// What the picture of a demo has to show.
 #[derive(Clone, Copy)]
-pub(in crate::tui::lab) struct BugStoryRows {
+pub(in crate::tui::lab) struct BugDemoRows {
     /// The rows of the whole trail, including those that are still to be played.
     pub trail_rows: u16,
     /// The rows of the words at its end, once that is reached.
@@ -103,8 +103,8 @@ impl Heights {
 
     /// The heights around a picture of this width. The cards keep their bodies if that leaves a few rows for messages.
     pub fn of(screen: Rect, columns: u16, needs: &RowNeeds, panes: &Panes) -> Heights {
-        if let Some(story) = needs.bug_story {
-            return Heights::of_story(story, screen, columns, needs);
+        if let Some(demo) = needs.bug_demo {
+            return Heights::of_demo(demo, screen, columns, needs);
         }
         if panes.has_map()
             && !panes.has_sequence()
@@ -139,15 +139,15 @@ impl Heights {
         Heights::with_cards(1, needs.table_with_facts, screen, needs, panes, below_tracker)
     }
 
-    /// A story has no tracker, and its trail comes before the bands and the hint.
-    fn of_story(story: BugStoryRows, screen: Rect, columns: u16, needs: &RowNeeds) -> Heights {
+    /// A demo has no tracker, and its trail comes before the bands and the hint.
+    fn of_demo(demo: BugDemoRows, screen: Rect, columns: u16, needs: &RowNeeds) -> Heights {
         let frame = if has_frames(screen) { FRAME_ROWS } else { 0 };
         let mut free = FreeRows::new(screen.height.saturating_sub(2));
         let mut rows = Heights { cluster: free.take(frame), ..Heights::default() };
 
         let mut cards = free.take(1);
         let mut trail = free.take(USUAL_LANE_ROWS);
-        rows.explanation = free.take(story.ending_rows.unwrap_or(2));
+        rows.explanation = free.take(demo.ending_rows.unwrap_or(2));
         rows.violation = free.take_all_or_none(needs.violation_rows);
         if card_bodies_fit(columns, needs.node_count) {
             cards += free.take_all_or_none(LAB_CARD_ROWS - 1);
@@ -156,11 +156,11 @@ impl Heights {
 
         let table = if cards > 1 { needs.table } else { needs.table_with_facts };
         let table_rows = if table.minimum > 0 { frame + table.minimum } else { 0 };
-        if story.has_logs {
+        if demo.has_logs {
             rows.table = free.take_all_or_none(table_rows);
         }
-        trail += free.take(story.trail_rows.saturating_sub(trail));
-        if !story.has_logs {
+        trail += free.take(demo.trail_rows.saturating_sub(trail));
+        if !demo.has_logs {
             rows.table = free.take_all_or_none(table_rows);
         }
 

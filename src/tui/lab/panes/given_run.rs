@@ -12,7 +12,7 @@ pub(crate) fn is_open(panes: &Panes) -> bool {
     panes.side_pane() == Some(Pane::Printed) && panes.printed_view() == GIVEN_RUN_NAME
 }
 
-/// The comments of the script, which tell its story, and then the whole script.
+/// The comments of the script, which explain it, and then the whole script.
 pub(crate) fn add_script(cx: PaneContext<'_>, rows: &mut TextRows) {
     let script = cx.run.session().show_given(cx.catalog);
     if cx.run.session().script_to_given().is_some() {

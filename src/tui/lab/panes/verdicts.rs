@@ -2,7 +2,7 @@
 //!
 //! A search in the background tries many runs of the protocol. Its *verdicts* say whether the protocol is still safe
 //! and still makes progress, and a [`FailingRun`] is a run in which it fails. The user can *watch* that run, which then
-//! becomes a [story](crate::tui::lab::story).
+//! becomes a [demo](crate::tui::lab::demo).
 
 use super::scroll::Scroll;
 use super::{Pane, Panes};
@@ -87,7 +87,7 @@ pub fn check_applicable(run: &LabRun) -> Result<(), UiText> {
 /// Whether the open pane shows verdicts.
 pub fn are_shown(run: &LabRun, panes: &Panes) -> bool {
     let is_wanted = match panes.side_pane() {
-        Some(Pane::Algorithm) => !run.facts().injected_bugs.is_empty() && !run.is_in_bug_story(),
+        Some(Pane::Algorithm) => !run.facts().injected_bugs.is_empty() && !run.is_in_bug_demo(),
         side => side == Some(Pane::Verdicts),
     };
     is_wanted && check_applicable(run).is_ok()

@@ -7,6 +7,7 @@ use crate::diagram::sequence::lanes::Symbol;
 use crate::diagram::{Diagram, map as seating};
 use crate::model::overview::{NodeTable, RivalStatus, Tile};
 use crate::model::{Event, MessageId, UiText};
+use crate::tui::lab::demo::BugDemo;
 use crate::tui::lab::layout::LaneRows;
 use crate::tui::lab::panes::clients::above_cards;
 use crate::tui::lab::panes::drawing::{PaneContext, register_click};
@@ -15,7 +16,6 @@ use crate::tui::lab::playback::flight_animation::FlightAnimation;
 use crate::tui::lab::run::LabRun;
 use crate::tui::lab::run::held_lanes::FrozenLaneRows;
 use crate::tui::lab::selection::Selection;
-use crate::tui::lab::story::BugStory;
 use crate::tui::widgets::lanes::{self, LaneAreas, LaneScene, NextEvent};
 use crate::tui::widgets::map::{self, MapScene, MovingMessage};
 use crate::tui::widgets::paint::{Painter, to_area, to_rect};
@@ -28,8 +28,8 @@ const CONTENTS_WIDTH: u16 = 90;
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct MapState<'a> {
     pub flight_animation: Option<&'a FlightAnimation>,
-    /// The story whose whole run is drawn.
-    pub bug_story: Option<&'a BugStory>,
+    /// The demo whose whole run is drawn.
+    pub bug_demo: Option<&'a BugDemo>,
     pub is_beside_other_run: bool,
     /// Whether `enter` would deliver the selected message.
     pub enter_delivers: bool,
@@ -113,7 +113,7 @@ pub(crate) fn draw_lanes(
         bottom_margin: rows.bottom_margin,
         is_height_reduced: rows.is_height_reduced,
         keeps_wall_between_cards: state.is_beside_other_run,
-        whole_run: state.bug_story.map(BugStory::whole_run_view),
+        whole_run: state.bug_demo.map(BugDemo::whole_run_view),
         next_event: next.filter(|_| !selection.is_hidden),
         ..lane_scene(&map, run, panes)
     };

@@ -115,7 +115,7 @@ impl LabRun {
 
     fn forget_earlier_run(&mut self) {
         self.cache.runs_started = self.session.run_generation();
-        self.find_story();
+        self.find_demo();
         self.reset_trail();
         self.compared_run = None;
         self.log_scroll = 0;

@@ -43,7 +43,7 @@ pub(crate) struct RunEditor<'a> {
 
 impl<'a> RunEditor<'a> {
     pub(super) fn new(run: &'a mut LabRun) -> RunEditor<'a> {
-        // The user's steps in a prepared situation are recorded ones. That of a bug in a timer is the bug's story.
+        // The user's steps in a prepared situation are recorded ones. That of a bug in a timer is the bug's demo.
         let keeps_replays = run.phases.situation.is_some() && run.timer_bug_situation().is_none();
         RunEditor { run, outdated: Outdated::default(), keeps_replays }
     }

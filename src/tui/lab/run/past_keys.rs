@@ -58,17 +58,17 @@ impl LabRun {
         later_steps.any(|step| !matches!(step.event, Event::InjectBug(_) | Event::FixBug(_)))
     }
 
-    /// Whether `u` leads from a story back to the run from which it was opened.
-    pub(crate) fn can_undo_out_of_bug_story(&self) -> bool {
-        self.is_in_bug_story()
-            && self.undo_stack.undo_points.iter().any(|undo_point| !undo_point.is_in_bug_story)
+    /// Whether `u` leads from a demo back to the run from which it was opened.
+    pub(crate) fn can_undo_out_of_bug_demo(&self) -> bool {
+        self.is_in_bug_demo()
+            && self.undo_stack.undo_points.iter().any(|undo_point| !undo_point.is_in_bug_demo)
     }
 
-    /// Whether `u` leads from a story to a run in which the user has taken a step.
+    /// Whether `u` leads from a demo to a run in which the user has taken a step.
     pub(crate) fn undo_returns_to_users_run(&self) -> bool {
-        let outside_story =
-            || self.undo_stack.undo_points.iter().rfind(|undo_point| !undo_point.is_in_bug_story);
-        self.is_in_bug_story() && outside_story().is_some_and(|undo_point| undo_point.has_step_by_user)
+        let outside_demo =
+            || self.undo_stack.undo_points.iter().rfind(|undo_point| !undo_point.is_in_bug_demo);
+        self.is_in_bug_demo() && outside_demo().is_some_and(|undo_point| undo_point.has_step_by_user)
     }
 
     /// The number of recorded steps ahead.

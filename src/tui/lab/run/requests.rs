@@ -96,7 +96,7 @@ impl LabRun {
     }
 
     /// In a mission, the value that a hint has offered, or else an unused one that suits the lesson.
-    pub(super) fn unused_story_value(&self) -> Option<String> {
+    pub(super) fn unused_mission_value(&self) -> Option<String> {
         match self.hinted_move() {
             Some(Event::Request(_, value)) => Some(value.to_string()),
             _ => self.unused_lesson_value(),

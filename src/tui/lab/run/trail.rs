@@ -11,11 +11,11 @@ use crate::sim::history::timeline::Timeline;
 use crate::sim::history::{History, MomentId};
 use std::sync::Arc;
 
-/// An empty trail that will keep all rows of a story, and draw its marked step even if that changes nothing.
-pub(crate) fn bug_story_trail(history: &History, end: MomentId, marked_step: Option<u64>) -> Trail {
+/// An empty trail that will keep all rows of a demo, and draw its marked step even if that changes nothing.
+pub(crate) fn bug_demo_trail(history: &History, end: MomentId, marked_step: Option<u64>) -> Trail {
     let marked = marked_step.and_then(|step| history.moment_at(history.branch_of(end), step));
     let trail = Trail::starting_after(history, 0).also_drawing(Vec::from_iter(marked));
-    // A story's picture has no messages in flight, but the user may play on after it.
+    // A demo's picture has no messages in flight, but the user may play on after it.
     trail.with_min_rows(history.depth(end) as usize).drawing_all_arrivals_after(history.depth(end))
 }
 
@@ -50,8 +50,8 @@ impl LabRun {
     /// Forgets the trail of the previous run.
     pub(super) fn reset_trail(&mut self) {
         let history = self.session.history();
-        self.trail = match self.story_of_run() {
-            Some(story) => bug_story_trail(history, story.end, story.decisive_step),
+        self.trail = match self.demo_of_run() {
+            Some(demo) => bug_demo_trail(history, demo.end, demo.decisive_step),
             None => Trail::for_lab(history, 0).drawing_all_arrivals_after(0),
         };
         self.cache.trail = ShownTrail::default();
@@ -63,8 +63,8 @@ impl LabRun {
         let moment = history.cursor();
         let recent_after = history.depth(self.cache.narration.start_moment);
 
-        // In a story or beside another run, a denied vote may be the very point.
-        let hides_denials = self.session.twin().is_none() && self.story_of_run().is_none();
+        // In a demo or beside another run, a denied vote may be the very point.
+        let hides_denials = self.session.twin().is_none() && self.demo_of_run().is_none();
         if self.trail.set_hides_denied_votes(hides_denials, history) {
             self.cache.trail.rows.clear();
             self.cache.trail.folded_attempts.clear();
@@ -98,13 +98,10 @@ impl LabRun {
         lead.into_iter().chain(self.watched_flights()).collect()
     }
 
-    /// The steps of the last key that have ended the messages which the picture showed in flight. A story shows none.
+    /// The steps of the last key that have ended the messages which the picture showed in flight. A demo shows none.
     fn watched_flights(&self) -> impl Iterator<Item = u64> {
-        let steps = if self.is_in_bug_story() {
-            &[][..]
-        } else {
-            &self.cache.narration.steps_ending_earlier_messages
-        };
+        let steps =
+            if self.is_in_bug_demo() { &[][..] } else { &self.cache.narration.steps_ending_earlier_messages };
         steps.iter().copied().take_while(|step| *step <= self.facts.step)
     }
 

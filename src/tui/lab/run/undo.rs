@@ -49,7 +49,7 @@ pub(crate) struct UndoPoint {
     pub situation: Option<OpenSituation>,
     pub captions: Option<Arc<Captions>>,
     pub selected_node: NodeId,
-    pub is_in_bug_story: bool,
+    pub is_in_bug_demo: bool,
     /// Whether the user had taken a step on the way to that position.
     pub has_step_by_user: bool,
 }
@@ -150,7 +150,7 @@ impl LabRun {
             situation: self.phases.situation,
             captions: self.phases.captions.clone(),
             selected_node,
-            is_in_bug_story: self.is_in_bug_story(),
+            is_in_bug_demo: self.is_in_bug_demo(),
             has_step_by_user: self.has_step_by_user(),
         }
     }
@@ -169,13 +169,13 @@ impl LabRun {
         is_kept
     }
 
-    /// Removes and returns the undo point from before the last key that changed the run. All keys within stories count
+    /// Removes and returns the undo point from before the last key that changed the run. All keys within demos count
     /// as one.
     pub(crate) fn pop_undo_point(&mut self) -> Option<UndoPoint> {
         let here = self.position();
-        let leaves_story = self.can_undo_out_of_bug_story();
+        let leaves_demo = self.can_undo_out_of_bug_demo();
         let is_target = |undo_point: &UndoPoint| {
-            undo_point.position != here && !(leaves_story && undo_point.is_in_bug_story)
+            undo_point.position != here && !(leaves_demo && undo_point.is_in_bug_demo)
         };
         let mut latest_first = std::iter::from_fn(|| self.undo_stack.undo_points.pop());
         latest_first.find(is_target)

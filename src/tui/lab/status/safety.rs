@@ -3,22 +3,22 @@
 use crate::model::clients::LinearizabilityViolation;
 use crate::model::{Datum, InjectedBug, UiText};
 use crate::session::describe;
+use crate::tui::lab::demo::BugDemo;
 use crate::tui::lab::panes::drawing::PaneContext;
-use crate::tui::lab::story::BugStory;
 use crate::tui::widgets::paint::Wording;
 use crate::util::text::join;
 use ratatui::style::Style;
 
-/// Names the bugs of the story, if one is open.
-pub(super) fn story_title(cx: PaneContext<'_>) -> Option<(String, Style)> {
+/// Names the bugs of the demo, if one is open.
+pub(super) fn demo_title(cx: PaneContext<'_>) -> Option<(String, Style)> {
     let PaneContext { theme, catalog, run, .. } = cx;
-    let story = run.bug_story()?;
-    let names = match &story.subject.bugs[..] {
+    let demo = run.bug_demo()?;
+    let names = match &demo.subject.bugs[..] {
         [] => return None,
         [bug] => catalog.get(&format!("bug.{}.title", bug.name)).to_string(),
         bugs => join(bugs.iter().map(|bug| bug.name), ", "),
     };
-    let (key, style) = if story.is_failing() {
+    let (key, style) = if demo.is_failing() {
         ("failure.title", theme.warn)
     } else {
         ("failure.title-correct", theme.good())
@@ -31,7 +31,7 @@ pub fn guarantee_status(cx: PaneContext<'_>, wording: Wording) -> String {
     let catalog = cx.catalog;
     let glyphs = cx.theme.glyphs;
     let violations = match cx.run.shown_violation() {
-        Some(named) if cx.run.is_in_bug_story() => std::slice::from_ref(named),
+        Some(named) if cx.run.is_in_bug_demo() => std::slice::from_ref(named),
         _ => &cx.run.facts().safety.violations[..],
     };
     let [first, others @ ..] = violations else {
@@ -46,7 +46,7 @@ pub fn guarantee_status(cx: PaneContext<'_>, wording: Wording) -> String {
         }
 
         // With an injected bug, other runs may well be unsafe, so the text says that it is only about this one.
-        let key = if cx.run.bug_story().is_some_and(BugStory::is_failing) {
+        let key = if cx.run.bug_demo().is_some_and(BugDemo::is_failing) {
             "status.safe-so-far"
         } else if cx.run.facts().injected_bugs.is_empty() {
             "status.safe"

@@ -56,18 +56,18 @@ fn open_page(state: &mut State, page: &'static str) {
     state.home.open_section(page);
 }
 
-/// Plays the stored story of the bug that breaks the lesson's rule. It has no journal, so the learner's last run stays.
+/// Plays the stored demo of the bug that breaks the lesson's rule. It has no journal, so the learner's last run stays.
 pub(super) fn break_rule(state: &mut State) {
     let Some(screen) = state.screens.lesson() else { return };
     let Some(bug) = screen.rule_bug() else { return };
 
-    // The lesson's own cluster may have options for which the story is not told.
+    // The lesson's own cluster may have options that the demo is not made for.
     let protocol = catalog::protocol(screen.runner.lesson().setup.profile().name);
     match protocol.map(Setup::new).and_then(Session::new) {
         Ok(session) => {
             let mut lab = Lab::without_journal(session);
             lab.run.mode = Mode::AfterLesson;
-            lab.keeping_resumable_run(|lab| lab.play_bug_story(bug));
+            lab.keeping_resumable_run(|lab| lab.play_bug_demo(bug));
             state.screens.open(Screen::Lab(Box::new(lab)));
         }
         Err(error) => state.notice = Some(error.message),

@@ -77,7 +77,7 @@ fn each_broken_rule_plays_its_story_and_returns() {
         assert!(page.contains("b break this rule"), "{page}");
 
         press(&mut app, "b");
-        assert_eq!(Some(lab(&app).run.bug_story().unwrap().subject.bugs[0].name), bug.as_str());
+        assert_eq!(Some(lab(&app).run.bug_demo().unwrap().subject.bugs[0].name), bug.as_str());
         pass_quarters(&mut app, 100);
         assert!(lab(&app).run.facts().step > 0, "{id}");
         assert_shows(&mut app, "esc ");
@@ -90,7 +90,7 @@ fn each_broken_rule_plays_its_story_and_returns() {
 fn a_rule_is_broken_by_touch() {
     let mut app = ending("quorum", &[], Language::Zh);
     tap(&mut app, &["break"]);
-    assert!(lab(&app).run.bug_story().is_some());
+    assert!(lab(&app).run.bug_demo().is_some());
     pass_quarters(&mut app, 100);
     tap(&mut app, &["leave"]);
     assert!(panel(&app).items().any(|item| text(item).contains("基础 ○○○●")));

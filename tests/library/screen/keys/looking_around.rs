@@ -11,7 +11,7 @@ use synod::storage::settings::Settings;
 use synod::tui::action::UiCommand;
 use synod::tui::app::{State, address, update};
 use synod::tui::home::{HomeItem, navigation};
-use synod::tui::lab::story::featured;
+use synod::tui::lab::demo::featured;
 
 /// The keys of the user's own run, which is the only one of Paxos with a crash in its second step.
 const OWN_RUN: &str = "↓ enter → 2 k";

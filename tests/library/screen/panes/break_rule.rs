@@ -15,7 +15,7 @@ use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
 use synod::tui::action::MenuKind;
 use synod::tui::app::update;
-use synod::tui::lab::story::featured;
+use synod::tui::lab::demo::featured;
 use synod::tui::widgets::touch::PictureSize;
 
 #[test]
@@ -87,7 +87,7 @@ fn from_the_home_screen_enter_alone_shows_the_bug_the_harm_the_replay_and_the_ne
 fn t_and_a_digit_inject_a_bug_in_every_lab_and_enter_fixes_it() {
     let from_home = |keys| from_home(Language::En, keys);
     for mut app in [from_home("t"), from_home("1"), home_lab("raft", "b t"), home_lab("raft", "b enter")] {
-        assert!(lab(&app).run.bug_story().is_none() && lab(&app).run.facts().injected_bugs.len() == 1);
+        assert!(lab(&app).run.bug_demo().is_none() && lab(&app).run.facts().injected_bugs.len() == 1);
         press(&mut app, "b t");
         assert_shows(&mut app, "g watch it fail enter fix it");
         press(&mut app, "enter");
@@ -112,14 +112,14 @@ fn in_a_story_enter_still_serves_a_selected_message_a_pane_and_other_labs() {
 fn on_a_phone_the_list_from_the_home_screen_has_a_button_that_injects() {
     let mut app = from_home(Language::En, "");
     tap(&mut app, &["try"]);
-    assert!(lab(&app).run.bug_story().is_none() && lab(&app).run.facts().injected_bugs.len() == 1);
+    assert!(lab(&app).run.bug_demo().is_none() && lab(&app).run.facts().injected_bugs.len() == 1);
 }
 
 /// Plays both versions of a featured bug's story. Returns whether they fit 80x24 whole.
 fn check_story(app: &mut App, featured: &featured::FeaturedBug) -> bool {
     let name = featured.bug.name;
     play_on(app);
-    let story = lab(app).run.bug_story().expect(name);
+    let story = lab(app).run.bug_demo().expect(name);
     let guarantee = story.subject.violated_guarantee.expect(name);
     let marked = lab(app).run.session().history().last_step().unwrap();
     assert_eq!(Some(marked.number), story.decisive_step, "{name}");
@@ -190,7 +190,7 @@ fn the_words_of_no_story_are_cut_at_80x24() {
             let mut app = home_lab(entry.profile.name, &format!("b [{title}] g"));
 
             // `g` leads through the story and its replay without the bug, and then to the menu.
-            while app.screens.overlay().is_none() && lab(&app).run.bug_story().is_some() {
+            while app.screens.overlay().is_none() && lab(&app).run.bug_demo().is_some() {
                 cut.extend(cut_words(&mut app));
                 let step = lab(&app).run.facts().step;
                 while lab(&app).playback.playing && lab(&app).run.facts().step == step {
@@ -204,7 +204,7 @@ fn the_words_of_no_story_are_cut_at_80x24() {
 
             // Single steps have other words than whole phases.
             let mut app = home_lab(entry.profile.name, &format!("b [{title}] g"));
-            while lab(&app).run.bug_story().is_some() && lab(&app).run.session().history().has_future() {
+            while lab(&app).run.bug_demo().is_some() && lab(&app).run.session().history().has_future() {
                 press(&mut app, "space");
                 cut.extend(cut_words(&mut app));
             }
@@ -248,9 +248,9 @@ fn only_a_single_step_leads_past_the_violation() {
     press(&mut app, "→");
     assert_eq!(lab(&app).run.facts().step, violated_at);
     press(&mut app, "space");
-    assert!(lab(&app).run.facts().step == violated_at + 1 && lab(&app).run.bug_story().is_none());
+    assert!(lab(&app).run.facts().step == violated_at + 1 && lab(&app).run.bug_demo().is_none());
     press(&mut app, "u");
-    assert!(lab(&app).run.bug_story().is_some());
+    assert!(lab(&app).run.bug_demo().is_some());
 }
 
 #[test]
@@ -420,7 +420,7 @@ fn a_search_for_a_condition_that_ends_in_a_violation_is_a_story() {
     play_on(&mut app);
     assert!(screen_prose(&mut app, WIDE).contains("do not violate One vote per term"));
     press(&mut app, "u");
-    assert!(lab(&app).run.bug_story().is_none() && lab(&app).run.facts().step == 1);
+    assert!(lab(&app).run.bug_demo().is_none() && lab(&app).run.facts().step == 1);
 }
 
 #[test]

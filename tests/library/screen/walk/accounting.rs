@@ -18,7 +18,7 @@ pub const RULES: &[Rule] = &[
 
 /// Playback skips ahead on purpose, and the picture of a story has no messages in flight.
 fn flights_are_accounted_for(frame: &Frame<'_>) -> Verdict {
-    if frame.lab.playback.was_ever_started || frame.lab.run.bug_story().is_some() {
+    if frame.lab.playback.was_ever_started || frame.lab.run.bug_demo().is_some() {
         return None;
     }
 

@@ -4,10 +4,10 @@ use super::{DIGITS, MenuItem, item};
 use crate::explain::pseudocode::{Line, Pseudocode};
 use crate::model::{InjectedBug, UiText};
 use crate::tui::action::{LabCommand, MenuKind};
+use crate::tui::lab::demo::featured;
 use crate::tui::lab::panes::algorithm::command::AlgorithmCommand;
 use crate::tui::lab::panes::algorithm::{AlgorithmPane, CodeRow};
 use crate::tui::lab::run::LabRun;
-use crate::tui::lab::story::featured;
 
 /// The featured bugs by their titles, and two items that lead to the others: by line, and by name.
 pub fn featured(run: &LabRun) -> Vec<MenuItem> {
@@ -15,8 +15,8 @@ pub fn featured(run: &LabRun) -> Vec<MenuItem> {
     let mut last_heading = None;
     for featured in featured::of(run.facts().profile) {
         let bug = featured.bug;
-        // The bug of a story is not in the user's own run, where `enter` leads.
-        let checked = run.facts().injected_bugs.contains(&bug) && !run.can_undo_out_of_bug_story();
+        // The bug of a demo is not in the user's own run, where `enter` leads.
+        let checked = run.facts().injected_bugs.contains(&bug) && !run.can_undo_out_of_bug_demo();
         items.push(MenuItem {
             heading: Some(featured.heading_key).filter(|heading| last_heading != Some(*heading)),
             checked,
@@ -36,14 +36,14 @@ pub fn featured(run: &LabRun) -> Vec<MenuItem> {
     items
 }
 
-/// The index of the featured bug after that of the story, or else of the one that the user has left.
+/// The index of the featured bug after that of the demo, or else of the one that the user has left.
 pub fn next_featured_index(run: &LabRun) -> Option<usize> {
     let bugs = || featured::of(run.facts().profile).map(|featured| featured.bug);
-    let Some(story) = run.bug_story() else {
-        return bugs().position(|bug| Some(bug) == run.stories.last_left_bug);
+    let Some(demo) = run.bug_demo() else {
+        return bugs().position(|bug| Some(bug) == run.demos.last_left_bug);
     };
 
-    let index = bugs().position(|bug| story.subject.bugs.contains(&bug))?;
+    let index = bugs().position(|bug| demo.subject.bugs.contains(&bug))?;
     Some((index + 1) % bugs().count())
 }
 

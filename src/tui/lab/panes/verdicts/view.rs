@@ -24,9 +24,9 @@ pub fn rows<'a>(pane: &VerdictsPane, cx: PaneContext<'a>) -> Vec<Row<'a>> {
     let catalog = cx.catalog;
     if !are_shown(cx.run, cx.panes) {
         // While a failing run is played, the only verdict is about that run.
-        let Some(story) = cx.run.bug_story().filter(|story| story.is_failing()) else { return Vec::new() };
-        let Some(finding) = &story.subject.failing_run else { return Vec::new() };
-        let is_over = cx.run.facts().step >= story.last_step;
+        let Some(demo) = cx.run.bug_demo().filter(|demo| demo.is_failing()) else { return Vec::new() };
+        let Some(finding) = &demo.subject.failing_run else { return Vec::new() };
+        let is_over = cx.run.facts().step >= demo.last_step;
         let run = if is_over { "algorithm.this-run" } else { "algorithm.rest-of-run" };
         let text = failure_text(run, finding, cx);
         return vec![Row { label: None, text, has_failed: true }];

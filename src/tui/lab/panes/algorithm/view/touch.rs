@@ -57,7 +57,7 @@ pub fn add_verdicts(panel: &mut Panel, verdicts: &VerdictsPane, cx: PaneContext<
         panel.add([Item::text(look, text)]);
     }
 
-    let commands = [UiCommand::LabCommand(LabCommand::AdvanceBugStory)];
+    let commands = [UiCommand::LabCommand(LabCommand::AdvanceBugDemo)];
     panel.add(
         verdicts::view::play_failing_run_label(verdicts, cx)
             .map(|label| Item::button("watch", &label, commands)),

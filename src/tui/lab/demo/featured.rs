@@ -3,7 +3,7 @@
 //! A script marks the step at which the correct rule prevents the harm, and its last line names the violated guarantee.
 //! A replay would repeat the timeouts, so the script of a timer bug is one of the [`situations`] instead.
 
-use super::StorySubject;
+use super::DemoSubject;
 use crate::model::{InjectedBug, Profile, UiText};
 use crate::session::{CommandError, Session, situations};
 use include_dir::{Dir, include_dir};
@@ -70,7 +70,7 @@ impl FeaturedBug {
     }
 
     /// Runs the script in a session of its own.
-    pub(super) fn run(&self) -> Result<(Session, StorySubject), CommandError> {
+    pub(super) fn run(&self) -> Result<(Session, DemoSubject), CommandError> {
         let mut prevention = None;
         let (session, stop) = Session::from_script_with(self.script, |line, session| {
             if line == PREVENTION_MARK {
@@ -83,6 +83,6 @@ impl FeaturedBug {
 
         let violated_guarantee =
             self.script.lines().find_map(|line| line.strip_circumfix("expect '", "' in violated"));
-        Ok((session, StorySubject { violated_guarantee, prevention, ..StorySubject::default() }))
+        Ok((session, DemoSubject { violated_guarantee, prevention, ..DemoSubject::default() }))
     }
 }

@@ -8,13 +8,13 @@ use crate::tui::action::{LabCommand, MenuKind};
 use crate::tui::home::DEFAULT_LAB_SEED;
 use crate::tui::lab::{Lab, Notice};
 
-/// A run that begins like the story of a featured bug, but has none of its moves.
+/// A run that begins like the demo of a featured bug, but has none of its moves.
 #[derive(Debug)]
 pub(crate) struct BugTrial {
     pub setup: Setup,
     goal: Goal,
-    /// The events of the story.
-    pub story_events: Vec<Event>,
+    /// The events of the demo.
+    pub demo_events: Vec<Event>,
 }
 
 impl BugTrial {
@@ -24,7 +24,7 @@ impl BugTrial {
     }
 }
 
-/// The harm that a story shows.
+/// The harm that a demo shows.
 #[derive(Clone, Copy, Debug)]
 enum Goal {
     /// This guarantee is violated.
@@ -60,13 +60,13 @@ fn lowest_term(facts: &Facts) -> u64 {
 }
 
 impl Lab {
-    /// Whether a bug is tried on the cluster of its story, because the user has no run of their own to inject it into.
+    /// Whether a bug is tried on the cluster of its demo, because the user has no run of their own to inject it into.
     /// A trial that they have played is their own for its bug.
     pub(super) fn tries_afresh(&self, bug: &InjectedBug) -> bool {
         let setup = self.run.session().setup();
         let is_bug_of_trial = self.run.has_played_bug_trial() && setup.injected_bugs.contains(&bug);
         let is_own_run = is_bug_of_trial || (setup.injected_bugs.is_empty() && self.run.has_step_by_user());
-        self.is_opened_for_bug_stories() && !is_own_run
+        self.is_opened_for_bug_demos() && !is_own_run
     }
 
     pub(super) fn open_trial(&mut self, featured: FeaturedBug) {
@@ -79,13 +79,13 @@ impl Lab {
     }
 
     fn begin_trial(&mut self, featured: FeaturedBug) -> Result<(), CommandError> {
-        let (story, subject) = featured.run()?;
-        let history = story.history();
+        let (demo, subject) = featured.run()?;
+        let history = demo.history();
         let events = history.moments_to(history.cursor()).map(|moment| moment.event.clone());
 
         let goal = match subject.violated_guarantee {
             Some(guarantee) => Goal::Violation(guarantee),
-            None => Goal::NoLeaderBefore(lowest_term(&story.facts())),
+            None => Goal::NoLeaderBefore(lowest_term(&demo.facts())),
         };
 
         let situation = situations::of_timer_bug(featured.bug);
@@ -95,14 +95,14 @@ impl Lab {
 
         self.change_run(|editor| {
             if situation.is_none() {
-                // Its own seed tells the trial from the story, which may replace it while it has no steps.
-                let mut setup = story.setup().clone();
+                // Its own seed tells the trial from the demo, which may replace it while it has no steps.
+                let mut setup = demo.setup().clone();
                 setup.config.seed = DEFAULT_LAB_SEED;
                 editor.begin_run(setup)?;
             }
 
             let setup = editor.session().setup().clone();
-            editor.set_bug_trial(BugTrial { setup, goal, story_events: events.collect() });
+            editor.set_bug_trial(BugTrial { setup, goal, demo_events: events.collect() });
             Ok(())
         })
     }
@@ -110,19 +110,17 @@ impl Lab {
     /// Undoes the last key. If that leaves a bug for the run that *Break a rule* has prepared, which the user has never
     /// played, the list of bugs opens again.
     pub(crate) fn undo_or_list_bugs(&mut self) {
-        let bugs = self
-            .run
-            .bug_story()
-            .map_or(&self.run.session().setup().injected_bugs, |story| &story.subject.bugs);
+        let bugs =
+            self.run.bug_demo().map_or(&self.run.session().setup().injected_bugs, |demo| &demo.subject.bugs);
         let bug = bugs.first().copied();
         self.undo();
 
         let has_left_bug = bug.is_some()
             && self.run.session().setup().injected_bugs.is_empty()
-            && !self.run.is_in_bug_story();
-        if has_left_bug && self.is_opened_for_bug_stories() && !self.run.has_step_by_user() {
+            && !self.run.is_in_bug_demo();
+        if has_left_bug && self.is_opened_for_bug_demos() && !self.run.has_step_by_user() {
             self.notice = None;
-            self.run.stories.last_left_bug = bug;
+            self.run.demos.last_left_bug = bug;
             self.commands.pending_action = Some(LabCommand::Menu(MenuKind::FeaturedBugs));
         }
     }

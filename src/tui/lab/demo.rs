@@ -1,7 +1,7 @@
-//! A *story*: a failing run, or its moves under the correct rules, which the lab shows whole in one picture.
+//! A *demo*: a failing run, or its moves under the correct rules, which the lab shows whole in one picture.
 //!
-//! A [featured] bug has a stored story. Others come from a search, or from a script that ends in a violation. [`update`]
-//! opens and plays them, and [`view`] has their words. A story is an ordinary run of the session, so every key works in
+//! A [featured] bug has a stored demo. Others come from a search, or from a script that ends in a violation. [`update`]
+//! opens and plays them, and [`view`] has their words. A demo is an ordinary run of the session, so every key works in
 //! it, and a step of the user's own leaves it.
 
 use super::Lab;
@@ -21,20 +21,20 @@ pub(super) mod trial;
 mod update;
 pub(super) mod view;
 
-/// The stories that the lab has opened.
+/// The demos that the lab has opened.
 #[derive(Debug, Default)]
-pub(super) struct BugStories {
+pub(super) struct BugDemos {
     /// At most one for each run.
-    pub(super) opened: Vec<BugStory>,
+    pub(super) opened: Vec<BugDemo>,
     /// The index of the current run's.
     pub(super) current: Option<usize>,
     pub(super) trials: Vec<BugTrial>,
-    /// The bug from whose story or trial `u` has last led back to the list.
+    /// The bug from whose demo or trial `u` has last led back to the list.
     pub last_left_bug: Option<&'static InjectedBug>,
 }
 
 #[derive(Debug)]
-pub struct BugStory {
+pub struct BugDemo {
     /// The name and the setup of its run.
     pub(super) run: String,
     pub(super) setup: Setup,
@@ -48,12 +48,12 @@ pub struct BugStory {
     pub decisive_step: Option<u64>,
     /// What happens in that step, and why.
     marked_sentences: Vec<Sentence>,
-    pub version: StoryVersion,
-    pub subject: StorySubject,
+    pub version: DemoVersion,
+    pub subject: DemoSubject,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum StoryVersion {
+pub enum DemoVersion {
     WithBugs,
     /// The same moves without the bugs, except for this many that are then impossible.
     WithoutBugs {
@@ -61,20 +61,20 @@ pub enum StoryVersion {
     },
 }
 
-/// What both versions of a story are about.
+/// What both versions of a demo are about.
 #[derive(Clone, Debug, Default)]
-pub struct StorySubject {
+pub struct DemoSubject {
     pub bugs: Vec<&'static InjectedBug>,
     /// The guarantee that the failing run violates. A run that only stalls has none.
     pub violated_guarantee: Option<&'static str>,
-    /// The moment of the failing run whose move the correct rule answers differently. Only a stored story names it.
+    /// The moment of the failing run whose move the correct rule answers differently. Only a stored demo names it.
     prevention: Option<MomentId>,
     pub(crate) failing_run: Option<Arc<FailingRun>>,
 }
 
-impl BugStory {
+impl BugDemo {
     pub(super) fn is_failing(&self) -> bool {
-        self.version == StoryVersion::WithBugs
+        self.version == DemoVersion::WithBugs
     }
 
     /// Whether playback pauses after this step.
@@ -88,12 +88,12 @@ impl BugStory {
 }
 
 impl Lab {
-    /// The story, unless the user has asked for something that its picture leaves out, such as a message in flight.
-    pub(super) fn pictured_story(&self) -> Option<&BugStory> {
+    /// The demo, unless the user has asked for something that its picture leaves out, such as a message in flight.
+    pub(super) fn pictured_demo(&self) -> Option<&BugDemo> {
         let panes = &self.panes;
         let has_other_view = panes.has_map() || panes.has_sequence() || panes.has_timeline();
         let needs_messages =
             self.selection.event.is_some() || panes.has_inspector() || panes.is_typing_command();
-        self.run.bug_story().filter(|_| !has_other_view && !needs_messages && !self.has_open_pane())
+        self.run.bug_demo().filter(|_| !has_other_view && !needs_messages && !self.has_open_pane())
     }
 }

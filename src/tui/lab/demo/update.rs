@@ -1,7 +1,7 @@
-//! Opens a story as a run of its own, plays it, and replays its moves without the bug.
+//! Opens a demo as a run of its own, plays it, and replays its moves without the bug.
 
 use super::featured::{self, FeaturedBug};
-use super::{BugStory, StorySubject, StoryVersion};
+use super::{BugDemo, DemoSubject, DemoVersion};
 use crate::catalog::Setup;
 use crate::experiments::what_if::FailingRun;
 use crate::model::{Event, InjectedBug};
@@ -16,13 +16,13 @@ use crate::tui::lab::{Lab, Notice};
 use std::sync::Arc;
 
 impl Lab {
-    /// Plays the next part of the story, or else opens one about the injected bugs.
-    pub fn advance_bug_story(&mut self) {
-        let opened = if let Some(story) = self.run.bug_story() {
-            if self.run.facts().step < story.last_step {
+    /// Plays the next part of the demo, or else opens one about the injected bugs.
+    pub fn advance_bug_demo(&mut self) {
+        let opened = if let Some(demo) = self.run.bug_demo() {
+            if self.run.facts().step < demo.last_step {
                 return self.toggle_play();
             }
-            self.open_correct_version(story.subject.clone())
+            self.open_correct_version(demo.subject.clone())
         } else if let Some(situation) = self.run.timer_bug_situation() {
             return self.open_beside_correct_run(situation);
         } else if let Some(finding) = self.verdicts.failing_run(&self.run, &self.panes).cloned() {
@@ -45,13 +45,13 @@ impl Lab {
         self.notice = Some(Notice::Info(self.verdicts.await_failing_run(&self.run, &self.panes)));
     }
 
-    /// Plays the stored story of a bug. Where options change the algorithm, injects the bug and searches instead.
-    pub(crate) fn play_bug_story(&mut self, bug: &'static InjectedBug) {
+    /// Plays the stored demo of a bug. Where options change the algorithm, injects the bug and searches instead.
+    pub(crate) fn play_bug_demo(&mut self, bug: &'static InjectedBug) {
         if let Some(situation) = situations::of_timer_bug(bug) {
             return self.open_beside_correct_run(situation);
         }
 
-        let is_stored_apt = self.run.runs_basic_algorithm() || self.run.is_in_bug_story();
+        let is_stored_apt = self.run.runs_basic_algorithm() || self.run.is_in_bug_demo();
         if let Some(featured) = featured::find(self.run.facts().profile, bug).filter(|_| is_stored_apt) {
             let opened = self.open_featured(featured);
             return self.play_opened(opened);
@@ -61,7 +61,7 @@ impl Lab {
             self.toggle_bug(bug);
         }
         if !self.shows_refusal() {
-            self.advance_bug_story();
+            self.advance_bug_demo();
         }
     }
 
@@ -84,14 +84,14 @@ impl Lab {
         self.update_hint();
     }
 
-    /// Shows the way to the current step as a story, if that step violates a guarantee.
-    pub(crate) fn show_violation_as_story(&mut self) {
-        if let Some(story) = BugStory::of_violation(&self.run) {
-            self.change_run(|editor| editor.set_bug_story(story));
+    /// Shows the way to the current step as a demo, if that step violates a guarantee.
+    pub(crate) fn show_violation_as_demo(&mut self) {
+        if let Some(demo) = BugDemo::of_violation(&self.run) {
+            self.change_run(|editor| editor.set_bug_demo(demo));
         }
     }
 
-    /// Plays a story that was just added from its start.
+    /// Plays a demo that was just added from its start.
     fn play_opened(&mut self, opened: Result<(), CommandError>) {
         self.playback.playing = false;
         self.selection.event = None;
@@ -110,19 +110,19 @@ impl Lab {
 
     fn open_featured(&mut self, featured: FeaturedBug) -> Result<(), CommandError> {
         let (session, subject) = featured.run()?;
-        self.open_story(session.setup(), session.history(), |copy| BugStory::failing(copy, subject))
+        self.open_demo(session.setup(), session.history(), |copy| BugDemo::failing(copy, subject))
     }
 
     fn open_finding(&mut self, finding: Arc<FailingRun>) -> Result<(), CommandError> {
         let session = Session::of_failing_run(&finding)?;
         let violated_guarantee = finding.failure.guarantee();
         let subject =
-            StorySubject { violated_guarantee, failing_run: Some(finding), ..StorySubject::default() };
-        self.open_story(session.setup(), session.history(), |copy| BugStory::failing(copy, subject))
+            DemoSubject { violated_guarantee, failing_run: Some(finding), ..DemoSubject::default() };
+        self.open_demo(session.setup(), session.history(), |copy| BugDemo::failing(copy, subject))
     }
 
     /// From the end of a failing run, opens its twin without bugs.
-    fn open_correct_version(&mut self, subject: StorySubject) -> Result<(), CommandError> {
+    fn open_correct_version(&mut self, subject: DemoSubject) -> Result<(), CommandError> {
         let mut setup = self.run.session().setup().clone();
         let twin =
             Comparison::new(OtherRun::with_bugs(&[], setup.profile()), &setup, self.run.session().history())?;
@@ -133,22 +133,21 @@ impl Lab {
             prevention.and_then(|moment| twin.counterpart_of(moment)).map(|moment| history.depth(moment));
 
         setup.injected_bugs.clear();
-        let version = StoryVersion::WithoutBugs { impossible_moves };
-        self.open_story(&setup, history, |copy| BugStory::new(copy, subject, version, marked_step))
+        let version = DemoVersion::WithoutBugs { impossible_moves };
+        self.open_demo(&setup, history, |copy| BugDemo::new(copy, subject, version, marked_step))
     }
 
-    /// Repeats the way to a history's current step in a new run, and makes a story of that copy. A session has room for
-    /// only so many runs, so a story that was opened before gets its old one.
-    fn open_story(
+    /// Repeats the way to a history's current step in a new run, and makes a demo of that copy. A session has room for
+    /// only so many runs, so a demo that was opened before gets its old one.
+    fn open_demo(
         &mut self,
         setup: &Setup,
         history: &History,
-        story_of: impl FnOnce(&Session) -> BugStory,
+        demo_of: impl FnOnce(&Session) -> BugDemo,
     ) -> Result<(), CommandError> {
         let moves = history.commands_for(&history.path(history.cursor()), ScheduledEventStyle::Explicit);
-        let known =
-            self.run.stories.opened.iter().find(|story| story.setup == *setup && story.moves == moves);
-        let known_end = known.map(|story| (story.run.clone(), story.end));
+        let known = self.run.demos.opened.iter().find(|demo| demo.setup == *setup && demo.moves == moves);
+        let known_end = known.map(|demo| (demo.run.clone(), demo.end));
 
         self.change_run(|editor| {
             if let Some((run, end)) = known_end {
@@ -163,7 +162,7 @@ impl Lab {
                 }
             }
 
-            editor.set_bug_story(story_of(editor.session()));
+            editor.set_bug_demo(demo_of(editor.session()));
             Ok(())
         })
     }
@@ -174,7 +173,7 @@ impl Lab {
         self.notice = None;
         self.focus(Pane::InFlight);
 
-        // A story from a file may have been about another protocol than this run.
+        // A demo from a file may have been about another protocol than this run.
         let Some(bug) = self.run.facts().profile.bug(bug.name) else { return };
         let featured = featured::find(self.run.facts().profile, bug);
         if let Some(featured) = featured.filter(|_| is_wanted && self.tries_afresh(bug)) {

@@ -1,6 +1,6 @@
-//! The words at the end of a story: the verdict and the marked step.
+//! The words at the end of a demo: the verdict and the marked step.
 
-use super::{BugStory, StoryVersion};
+use super::{BugDemo, DemoVersion};
 use crate::experiments::what_if::wording;
 use crate::model::UiText;
 use crate::tui::lab::context::Context;
@@ -14,8 +14,8 @@ use crate::util::text_layout::wrap_styled;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 
-/// The words at the end of a story.
-pub struct StoryEnding {
+/// The words at the end of a demo.
+pub struct DemoEnding {
     pub verdict: String,
     pub has_failed: bool,
     tag: RowTag,
@@ -23,7 +23,7 @@ pub struct StoryEnding {
     pub reason: String,
 }
 
-impl BugStory {
+impl BugDemo {
     fn tag(&self) -> RowTag {
         if self.is_failing() { RowTag::BugActs } else { RowTag::RulePreventsHarm }
     }
@@ -33,29 +33,29 @@ impl BugStory {
     }
 }
 
-impl StoryEnding {
-    /// `None` unless the picture shows the last step of a story.
-    pub fn of(cx: Context<'_>) -> Option<StoryEnding> {
+impl DemoEnding {
+    /// `None` unless the picture shows the last step of a demo.
+    pub fn of(cx: Context<'_>) -> Option<DemoEnding> {
         let Context { catalog, lab, .. } = cx;
-        let story = lab.pictured_story().filter(|story| story.last_step == lab.run.facts().step)?;
+        let demo = lab.pictured_demo().filter(|demo| demo.last_step == lab.run.facts().step)?;
 
-        let verdict = match (story.version, &story.subject.failing_run, safety::violation(cx.for_pane())) {
-            (StoryVersion::WithBugs, Some(finding), _) if story.subject.violated_guarantee.is_none() => {
+        let verdict = match (demo.version, &demo.subject.failing_run, safety::violation(cx.for_pane())) {
+            (DemoVersion::WithBugs, Some(finding), _) if demo.subject.violated_guarantee.is_none() => {
                 capitalized(&wording::describe_failure(finding, catalog))
             }
-            (StoryVersion::WithBugs, _, violation) => violation?,
-            (StoryVersion::WithoutBugs { .. }, _, Some(violation)) => {
+            (DemoVersion::WithBugs, _, violation) => violation?,
+            (DemoVersion::WithoutBugs { .. }, _, Some(violation)) => {
                 catalog.fill("algorithm.baseline", &[("verdict", violation.into())])
             }
-            (StoryVersion::WithoutBugs { impossible_moves }, _, None) => catalog
-                .join_sentences(correct_verdict(story, impossible_moves).map(|text| catalog.format(&text))),
+            (DemoVersion::WithoutBugs { impossible_moves }, _, None) => catalog
+                .join_sentences(correct_verdict(demo, impossible_moves).map(|text| catalog.format(&text))),
         };
-        Some(StoryEnding {
+        Some(DemoEnding {
             verdict,
-            has_failed: story.is_failing() || lab.run.shown_violation().is_some(),
-            tag: story.tag(),
+            has_failed: demo.is_failing() || lab.run.shown_violation().is_some(),
+            tag: demo.tag(),
             reason: catalog
-                .join_sentences(story.marked_sentences.iter().map(|sentence| sentence.render(catalog))),
+                .join_sentences(demo.marked_sentences.iter().map(|sentence| sentence.render(catalog))),
         })
     }
 
@@ -83,8 +83,8 @@ impl StoryEnding {
 }
 
 /// The sentences about a replay without a violation. Progress and linearizability are not checked in it.
-fn correct_verdict(story: &BugStory, skipped: u64) -> impl Iterator<Item = UiText> {
-    let verdict = match story.subject.violated_guarantee {
+fn correct_verdict(demo: &BugDemo, skipped: u64) -> impl Iterator<Item = UiText> {
+    let verdict = match demo.subject.violated_guarantee {
         Some(guarantee) => {
             UiText::plain("failure.holds").with("kind", UiText::plain(format!("guarantee.{guarantee}.name")))
         }

@@ -1,6 +1,6 @@
-//! Makes a [`BugStory`] of a run: finds the step that decides it, and the words about that step.
+//! Makes a [`BugDemo`] of a run: finds the step that decides it, and the words about that step.
 
-use super::{BugStory, StorySubject, StoryVersion};
+use super::{BugDemo, DemoSubject, DemoVersion};
 use crate::experiments::what_if::deciding_violation;
 use crate::explain::pseudocode::Pseudocode;
 use crate::explain::step::{Sentence, SentenceLength, Statement, StepDescriber};
@@ -11,22 +11,22 @@ use crate::sim::history::commands::ScheduledEventStyle;
 use crate::sim::history::{History, MomentId};
 use crate::tui::lab::panes::verdicts;
 use crate::tui::lab::run::LabRun;
-use crate::tui::lab::run::trail::bug_story_trail;
+use crate::tui::lab::run::trail::bug_demo_trail;
 
 /// A run of the user's that is longer than this keeps the usual picture.
 const MAX_STEPS: u64 = 500;
 
-impl BugStory {
+impl BugDemo {
     /// The way to the current step, if that step violates a guarantee.
-    pub(crate) fn of_violation(run: &LabRun) -> Option<BugStory> {
+    pub(crate) fn of_violation(run: &LabRun) -> Option<BugDemo> {
         let last_step = run.session().history().last_step()?;
         let is_failure = !last_step.violations.is_empty() && last_step.number <= MAX_STEPS;
-        let is_story = is_failure && verdicts::check_applicable(run).is_ok();
-        is_story.then(|| BugStory::failing(run.session(), StorySubject::default()))
+        let is_demo = is_failure && verdicts::check_applicable(run).is_ok();
+        is_demo.then(|| BugDemo::failing(run.session(), DemoSubject::default()))
     }
 
-    /// The story that ends at a session's current step, with the step of its bug.
-    pub(super) fn failing(session: &Session, subject: StorySubject) -> BugStory {
+    /// The demo that ends at a session's current step, with the step of its bug.
+    pub(super) fn failing(session: &Session, subject: DemoSubject) -> BugDemo {
         let history = session.history();
         let facts = session.facts();
         let violation = match subject.violated_guarantee {
@@ -39,7 +39,7 @@ impl BugStory {
             None => None,
         };
 
-        // If the bug acts in several steps, the story and its replay without the bug mark the same one.
+        // If the bug acts in several steps, the demo and its replay without the bug mark the same one.
         let prevented =
             subject.prevention.and_then(|moment| history.step_to(moment)).filter(|step| step.breaks_rule());
         let marked_step = match violation {
@@ -50,30 +50,30 @@ impl BugStory {
             None => last_step_of_bug(history),
         };
         let guarantee = violation.map(|violation| violation.guarantee);
-        BugStory::new(
+        BugDemo::new(
             session,
-            StorySubject { bugs: facts.injected_bugs.clone(), violated_guarantee: guarantee, ..subject },
-            StoryVersion::WithBugs,
+            DemoSubject { bugs: facts.injected_bugs.clone(), violated_guarantee: guarantee, ..subject },
+            DemoVersion::WithBugs,
             marked_step,
         )
     }
 
     pub(super) fn new(
         session: &Session,
-        subject: StorySubject,
-        version: StoryVersion,
+        subject: DemoSubject,
+        version: DemoVersion,
         decisive_step: Option<u64>,
-    ) -> BugStory {
+    ) -> BugDemo {
         let history = session.history();
         let end = history.cursor();
         let marked = decisive_step.and_then(|step| history.moment_at(history.branch_index(), step));
-        BugStory {
+        BugDemo {
             run: session.run_name(),
             setup: session.setup().clone(),
             moves: history.commands_for(&history.path(end), ScheduledEventStyle::Explicit),
             end,
             last_step: history.depth(end),
-            height: bug_story_trail(history, end, decisive_step).row_count(history, end),
+            height: bug_demo_trail(history, end, decisive_step).row_count(history, end),
             decisive_step,
             marked_sentences: marked
                 .and_then(|moment| outcome_and_cause(history, moment, &subject.bugs))
