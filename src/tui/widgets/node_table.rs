@@ -55,8 +55,8 @@ pub struct TableView<'a> {
     pub learner_node: Option<NodeId>,
     /// The index of the highlighted heading. The one after the last state column stands for the grid.
     pub highlighted_heading: Option<usize>,
-    /// Whether the focus of the grid is its last visible column, as after scrolling.
-    pub ends_at_grid_focus: bool,
+    /// Whether the anchor of the grid is its last visible column, as after scrolling.
+    pub ends_at_anchor: bool,
     /// Whether the first row has the headings.
     pub shows_headings: bool,
     /// The width that the state columns must leave for the grid; `None` for a fixed share.
@@ -117,7 +117,7 @@ impl<'a> TableView<'a> {
             learner_node: None,
             selected: None,
             highlighted_heading: None,
-            ends_at_grid_focus: false,
+            ends_at_anchor: false,
             shows_headings: true,
             min_grid_width: None,
             shrinks_entries: false,

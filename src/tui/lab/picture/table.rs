@@ -169,7 +169,7 @@ pub(crate) fn draw(
         nodes: (panes.is_inspecting() && !has_all_rows).then(|| inspector.inspection(run, selection).nodes()),
         selected: marks_selection.then_some(selection.node),
         highlighted_heading: has_focus.then_some(pane.selected_heading),
-        ends_at_grid_focus: run.log_scroll() > 0,
+        ends_at_anchor: run.log_scroll() > 0,
         shrinks_entries: !has_focus,
         has_legend_in_headings: true,
         underlines_changes: !cx.theme.has_backgrounds(),

@@ -5,7 +5,8 @@
 //! 1. Entries on which the nodes agree shrink, the oldest first: to their terms in Raft, and to their values in
 //!    Multi-Paxos.
 //! 2. The oldest of those scroll out of view.
-//! 3. All entries shrink, as in Figure 7 of the Raft paper, and those around the *focus* stay in view.
+//! 3. All entries shrink, as in Figure 7 of the Raft paper, and those around the *anchor* stay in view. That is
+//!    the position that must be visible.
 
 use super::TableView;
 use super::tiles::{self, MARK_WIDTH, PADDING, TileForm};
@@ -18,7 +19,7 @@ use crate::util::text_layout::width;
 const MAX_TILE_WIDTH: usize = 26;
 /// The number of newest entries that keep their values, even if older ones have to scroll out of view.
 const NEWEST_WHOLE: u64 = 2;
-/// The number of shrunken columns before the focus that take priority over those after it.
+/// The number of shrunken columns before the anchor that take priority over those after it.
 const SHRUNKEN_CONTEXT: usize = 3;
 /// The form of a tile that keeps its value in a crowded grid.
 const SHORT: TileForm = TileForm::Whole(Wording::Short);
@@ -53,11 +54,11 @@ impl<'a> GridSpace<'a, '_> {
 
         if self.view.shrinks_entries && !has_ballots {
             let with_values = narrowed.shrinking_agreed().or_else(|| self.shrinking_agreed());
-            return with_values.unwrap_or_else(|| self.around_focus(TileForm::Shrunken));
+            return with_values.unwrap_or_else(|| self.around_anchor(TileForm::Shrunken));
         }
 
-        let full = self.around_focus(TileForm::Whole(Wording::Full));
-        if full.len() == all.len() && !self.view.shrinks_entries { full } else { self.around_focus(SHORT) }
+        let full = self.around_anchor(TileForm::Whole(Wording::Full));
+        if full.len() == all.len() && !self.view.shrinks_entries { full } else { self.around_anchor(SHORT) }
     }
 
     /// Steps 1 and 2. Returns `None` if the entries that must keep their values do not fit.
@@ -156,24 +157,24 @@ impl<'a> GridSpace<'a, '_> {
         PlacedColumn { column, heading, tile_form: form, gap_before: self.column_gap, width }
     }
 
-    /// The columns around the focus that fit, all in one form.
-    fn around_focus(self, form: TileForm) -> Vec<PlacedColumn<'a>> {
+    /// The columns around the anchor that fit, all in one form.
+    fn around_anchor(self, form: TileForm) -> Vec<PlacedColumn<'a>> {
         let grid = &self.view.table.grid;
-        let focus = grid.columns.partition_point(|column| column.position <= grid.focus).saturating_sub(1);
-        let (before, from_focus) = grid.columns.split_at(focus);
+        let anchor = grid.columns.partition_point(|column| column.position <= grid.focus).saturating_sub(1);
+        let (before, from_anchor) = grid.columns.split_at(anchor);
 
-        // The number of columns before the focus that take priority over those after it.
+        // The number of columns before the anchor that take priority over those after it.
         let context = match form {
-            _ if self.view.ends_at_grid_focus => before.len(),
+            _ if self.view.ends_at_anchor => before.len(),
             TileForm::Shrunken | TileForm::ShrunkenToValue => SHRUNKEN_CONTEXT,
             TileForm::Whole(_) => 1,
         };
 
-        // The focus comes first, then a little of what precedes it, then whatever else fits.
+        // The anchor comes first, then a little of what precedes it, then whatever else fits.
         let mut free = self.width;
-        let mut right = self.take(from_focus.iter().take(1), form, &mut free);
+        let mut right = self.take(from_anchor.iter().take(1), form, &mut free);
         let mut left = self.take(before.iter().rev().take(context), form, &mut free);
-        right.extend(self.take(from_focus.iter().skip(right.len()), form, &mut free));
+        right.extend(self.take(from_anchor.iter().skip(right.len()), form, &mut free));
         left.extend(self.take(before.iter().rev().skip(left.len()), form, &mut free));
 
         left.reverse();
