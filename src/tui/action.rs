@@ -29,7 +29,9 @@ pub enum UiCommand {
     /// Open or close the help.
     Help,
     /// Show the page of the help with this index.
-    ShowHelpPage(usize),
+    ShowHelpPage {
+        index: usize,
+    },
     /// Switch to the next language.
     NextLanguage,
     /// Switch the level of detail.
@@ -42,7 +44,9 @@ pub enum UiCommand {
     /// Close a window, or skip an animation.
     Close,
     /// Move the selection down by this many items, or up if the number is negative.
-    MoveSelection(isize),
+    MoveSelection {
+        by: isize,
+    },
     /// Select the item or the option with this index.
     SelectIndex(usize),
     /// Open the menu item with this index, as its digit or a click does. In practice, a digit answers.
@@ -58,7 +62,9 @@ pub enum UiCommand {
     /// Deliver the selected message in a lesson.
     Deliver,
     SelectNode(NodeId),
-    SelectMessage(u64),
+    SelectMessage {
+        id: u64,
+    },
     /// Act on the selected node or message, with this script verb.
     ApplyVerb(&'static str),
     /// Deliver the selected message and the others of its phase.
@@ -165,11 +171,15 @@ pub enum LabCommand {
     /// Run event by event, or stop.
     TogglePlayback,
     /// Select the next or previous item in the focused pane, or scroll it.
-    MoveSelection(isize),
+    MoveSelection {
+        by: isize,
+    },
     /// Select something in a pane, and focus it.
     Select(Pane, Option<Target>),
     /// Move the focus on by this many panes, or back if the number is negative.
-    MoveFocus(isize),
+    MoveFocus {
+        by: isize,
+    },
     /// Open or close a pane.
     TogglePane(Pane),
     ToggleTimeline,

@@ -10,7 +10,7 @@ const PAGE_ITEMS: isize = 8;
 
 /// What a key does in a list in which `j` and `k` are free.
 pub(crate) fn binding(code: KeyCode) -> Option<Binding> {
-    bind("keys.choose", UiCommand::MoveSelection(selection_delta(code)?))
+    bind("keys.choose", UiCommand::MoveSelection { by: selection_delta(code)? })
 }
 
 /// What a key does with Ctrl in a list whose letters are typed into a filter.

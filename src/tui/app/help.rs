@@ -40,8 +40,8 @@ pub(super) fn binding(state: &State, code: KeyCode) -> Option<Binding> {
     };
     match by {
         Some(_) if count == 1 => None,
-        Some(by) => bind("keys.page", UiCommand::ShowHelpPage(step_clamped(page, by, count))),
-        None if page + 1 < count => bind("keys.rest", UiCommand::ShowHelpPage(page + 1)),
+        Some(by) => bind("keys.page", UiCommand::ShowHelpPage { index: step_clamped(page, by, count) }),
+        None if page + 1 < count => bind("keys.rest", UiCommand::ShowHelpPage { index: page + 1 }),
         None => bind("keys.close", UiCommand::Help),
     }
 }

@@ -49,7 +49,10 @@ impl FactCheck {
             return options.into_iter().chain([whole_list]).collect();
         }
 
-        let mut items = vec![HomeItem::OpenClaimRun, self.next().map_or(whole_list, HomeItem::NextClaim)];
+        let mut items = vec![
+            HomeItem::OpenClaimRun,
+            self.next().map_or(whole_list, |index| HomeItem::NextClaim { index }),
+        ];
         items.extend(self.claim().lesson.as_deref().and_then(card).map(HomeItem::RelatedLesson));
         items
     }

@@ -27,7 +27,7 @@ pub(crate) fn home_binding(state: &State, code: KeyCode) -> Option<Binding> {
             let has_key = |item: &HomeItem| matches!(item, HomeItem::ClaimVerdict(key, _) if *key == digit);
             let index = home.items(state.language).iter().position(has_key)?;
             // As in a lesson, a digit only selects.
-            bind("keys.choose", UiCommand::MoveSelection(home.distance_to(index)))
+            bind("keys.choose", UiCommand::MoveSelection { by: home.distance_to(index) })
         }
         KeyCode::Char('/' | 'f') => bind("keys.find", UiCommand::StartSearch),
         KeyCode::Char(':') => bind("keys.lab-command", UiCommand::OpenLab),

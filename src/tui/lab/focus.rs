@@ -164,11 +164,11 @@ impl Lab {
                     self.run_command(ScriptCommand::Goto(moment as u64));
                 }
             }
-            Target::Branch(index) => self.carry_out([timeline::switch_to_branch(index, &self.run)]),
+            Target::Branch { index } => self.carry_out([timeline::switch_to_branch(index, &self.run)]),
             Target::RelatedEvent { index } => self.explanation.select(index),
             Target::CodeRow(row) => self.algorithm.select(row),
-            Target::OutlookRow(index) => self.outlook.select(index),
-            Target::ColumnHeading(index) => self.table.select_heading(index),
+            Target::OutlookRow { index } => self.outlook.select(index),
+            Target::ColumnHeading { index } => self.table.select_heading(index),
         }
     }
 

@@ -102,16 +102,22 @@ pub enum Target {
     },
     Moment(MomentId),
     /// A branch of the history, by its index.
-    Branch(usize),
+    Branch {
+        index: usize,
+    },
     /// A link to another event, by its index.
     RelatedEvent {
         index: usize,
     },
     CodeRow(CodeRow),
     /// A row of the outlook, by its index.
-    OutlookRow(usize),
+    OutlookRow {
+        index: usize,
+    },
     /// A column heading of the node table, by its index.
-    ColumnHeading(usize),
+    ColumnHeading {
+        index: usize,
+    },
 }
 
 /// Which panes are open, and which has the focus.

@@ -171,7 +171,7 @@ pub fn perform(state: &mut State, command: &UiCommand) {
         UiCommand::Back => return_to_verdict(practice),
         UiCommand::ScrollDown => practice.scroll = scrolled + state.hit_map.rows_shown(),
         UiCommand::SelectIndex(index) if practice.is_asking() => answer(state, *index),
-        UiCommand::MoveSelection(by) if practice.is_asking() => {
+        UiCommand::MoveSelection { by } if practice.is_asking() => {
             let count = practice.current_question().answers().count();
             let next = practice
                 .selected_answer

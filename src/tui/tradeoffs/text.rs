@@ -17,7 +17,9 @@ pub(super) struct Paragraph {
 pub(super) enum Role {
     Plain,
     /// It is about the design with this index.
-    Design(usize),
+    Design {
+        index: usize,
+    },
     Warning,
     Caveat,
 }
@@ -42,7 +44,7 @@ impl Paragraph {
 pub(super) fn at_cursor(screen: &Tradeoffs, catalog: &MessageCatalog) -> Option<Paragraph> {
     let moment = screen.at_cursor().filter(|_| screen.describes_cursor)?;
     let lead_in = catalog.format(&UiText::plain("tradeoffs.at").with("time", seconds(screen.cursor_ms())));
-    Some(Paragraph { lead_in, text: moment.describe(catalog), role: Role::Design(screen.design) })
+    Some(Paragraph { lead_in, text: moment.describe(catalog), role: Role::Design { index: screen.design } })
 }
 
 /// The conclusion. A changed experiment has its risks, its impossible faults and the limits of the model instead.
@@ -116,7 +118,11 @@ pub(super) fn figures(screen: &Tradeoffs, catalog: &MessageCatalog) -> Vec<Parag
             .map(|figure| format!("{} {}", figure.label(figures, catalog), figure.value(figures)))
             .collect();
         let text = with_commas(parts, catalog);
-        paragraphs.push(Paragraph { lead_in: format!("{name} – "), text, role: Role::Design(design) });
+        paragraphs.push(Paragraph {
+            lead_in: format!("{name} – "),
+            text,
+            role: Role::Design { index: design },
+        });
     }
     paragraphs.push(Paragraph::new(Role::Caveat, catalog.format(&screen.experiment.workload())));
     paragraphs

@@ -31,7 +31,7 @@ pub(crate) fn panel(screen: &Tradeoffs, catalog: &MessageCatalog) -> Panel {
 
     panel.add(text::all(screen, catalog).map(|paragraph| {
         let look = match paragraph.role {
-            Role::Plain | Role::Design(_) => Look::Plain,
+            Role::Plain | Role::Design { .. } => Look::Plain,
             Role::Warning => Look::Warning,
             Role::Caveat => Look::Dim,
         };

@@ -209,7 +209,7 @@ fn lines(paragraphs: &[Paragraph], columns: u16, theme: Theme) -> Vec<Line<'stat
     for paragraph in paragraphs {
         let (lead_style, style) = match paragraph.role {
             Role::Plain => (theme.strong, theme.text),
-            Role::Design(design) => (design_style(theme, design).bold(), theme.text),
+            Role::Design { index: design } => (design_style(theme, design).bold(), theme.text),
             Role::Warning => (theme.strong, theme.warn),
             Role::Caveat => (theme.strong, theme.dim),
         };

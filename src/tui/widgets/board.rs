@@ -151,7 +151,7 @@ pub(crate) fn draw_network(
     // Messages can be selected only in an exercise, where one always is.
     if scene.selected_message.is_some() {
         for label in labels {
-            painter.register_click(label.area, Some(UiCommand::SelectMessage(label.message)));
+            painter.register_click(label.area, Some(UiCommand::SelectMessage { id: label.message }));
         }
     }
 }

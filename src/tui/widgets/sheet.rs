@@ -119,7 +119,7 @@ fn command_of(row: &SheetRow) -> Option<UiCommand> {
     match row.click {
         Click::None => None,
         Click::ChooseOption(index) => Some(UiCommand::SelectIndex(index)),
-        Click::ChooseMessage { id } => Some(UiCommand::SelectMessage(id)),
+        Click::ChooseMessage { id } => Some(UiCommand::SelectMessage { id }),
         Click::NextLesson => Some(UiCommand::NextLesson),
         Click::OpenNamedLesson => Some(UiCommand::OpenSelected),
         Click::OpenExam => Some(UiCommand::OpenExam),

@@ -101,7 +101,7 @@ pub fn forward_command(state: &mut State, command: &UiCommand) {
 fn choose_in_prompt(state: &mut State, command: &UiCommand) {
     let Some((lab, Overlay::Prompt(prompt))) = state.screens.lab_and_overlay() else { return };
     let code = match command {
-        UiCommand::MoveSelection(by) => prompt.key_for_ctrl_n_or_p(*by, lab.commands.typed_history.len()),
+        UiCommand::MoveSelection { by } => prompt.key_for_ctrl_n_or_p(*by, lab.commands.typed_history.len()),
         UiCommand::SelectIndex(index) => {
             let submits = prompt.choose_suggestion(*index, lab.run.session());
             if !submits {

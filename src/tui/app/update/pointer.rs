@@ -90,8 +90,11 @@ fn enter_acts_on(command: &UiCommand, lab: &Lab) -> bool {
             Target::Message(id) => lab.run.in_flight(id).is_some_and(|flight| lab.run.is_reachable(flight)),
             Target::Timer { .. } => lab.selection.event == Some(target),
             Target::Moment(_) => pane == Pane::InFlight,
-            Target::RelatedEvent { .. } | Target::CodeRow(_) | Target::OutlookRow(_) => true,
-            Target::Node(_) | Target::LogEntry { .. } | Target::Branch(_) | Target::ColumnHeading(_) => false,
+            Target::RelatedEvent { .. } | Target::CodeRow(_) | Target::OutlookRow { .. } => true,
+            Target::Node(_)
+            | Target::LogEntry { .. }
+            | Target::Branch { .. }
+            | Target::ColumnHeading { .. } => false,
         },
         _ => false,
     }

@@ -30,7 +30,7 @@ enum Goal {
     /// This guarantee is violated.
     Violation(&'static str),
     /// All nodes reach this term, and no earlier one has had a leader. A bug in a timer violates no guarantee.
-    NoLeaderBefore(u64),
+    NoLeaderBefore { term: u64 },
 }
 
 impl Goal {
@@ -39,7 +39,7 @@ impl Goal {
             Goal::Violation(guarantee) => {
                 facts.safety.violations.iter().any(|violation| violation.guarantee == guarantee)
             }
-            Goal::NoLeaderBefore(term) => {
+            Goal::NoLeaderBefore { term } => {
                 let mut leaderships = facts.clients.availability.leaderships();
                 lowest_term(facts) >= term && leaderships.all(|lead| lead.term >= term)
             }
@@ -50,7 +50,7 @@ impl Goal {
         match self {
             Goal::Violation(guarantee) => UiText::plain("failure.goal")
                 .with("kind", UiText::plain(format!("guarantee.{guarantee}.plain"))),
-            Goal::NoLeaderBefore(term) => UiText::plain("failure.goal-no-leader").with("term", term),
+            Goal::NoLeaderBefore { term } => UiText::plain("failure.goal-no-leader").with("term", term),
         }
     }
 }
@@ -85,7 +85,7 @@ impl Lab {
 
         let goal = match subject.violated_guarantee {
             Some(guarantee) => Goal::Violation(guarantee),
-            None => Goal::NoLeaderBefore(lowest_term(&demo.facts())),
+            None => Goal::NoLeaderBefore { term: lowest_term(&demo.facts()) },
         };
 
         let situation = situations::of_timer_bug(featured.bug);

@@ -297,7 +297,7 @@ impl Menu {
                 self.selected = index;
                 None
             }
-            UiCommand::MoveSelection(by) => {
+            UiCommand::MoveSelection { by } => {
                 self.selected = step_wrapping(self.selected, by, self.visible_items().len());
                 None
             }

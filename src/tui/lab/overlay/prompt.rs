@@ -458,7 +458,7 @@ fn add_request_route(panel: &mut Panel, route: RequestRoute, catalog: &MessageCa
     }
     if let Some(other) = route.alternative() {
         let label = catalog.fill("browser.send-to", &[("node", other.into())]);
-        panel.add([Item::button("other-node", &label, [UiCommand::MoveSelection(1)])]);
+        panel.add([Item::button("other-node", &label, [UiCommand::MoveSelection { by: 1 }])]);
     }
     panel.add([Item::text(Look::Dim, catalog.get("browser.request-about"))]);
 }

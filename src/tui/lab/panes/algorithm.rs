@@ -19,7 +19,9 @@ pub(crate) mod view;
 /// A row of the algorithm pane.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CodeRow {
-    Handler(usize),
+    Handler {
+        index: usize,
+    },
     Line(LineId),
     /// Shows or hides the lines that this cluster does not usually run.
     ExtensionsToggle,
@@ -29,7 +31,7 @@ impl CodeRow {
     /// The index of the handler that the row belongs to.
     pub fn handler(self) -> Option<usize> {
         match self {
-            CodeRow::Handler(index) | CodeRow::Line((index, _)) => Some(index),
+            CodeRow::Handler { index } | CodeRow::Line((index, _)) => Some(index),
             CodeRow::ExtensionsToggle => None,
         }
     }
@@ -79,7 +81,7 @@ impl CodeListing<'_> {
             if !self.shows_handler(handler) {
                 continue;
             }
-            rows.push(CodeRow::Handler(handler));
+            rows.push(CodeRow::Handler { index: handler });
             if self.is_unfolded(handler) {
                 rows.extend(self.line_ids(handler).filter(|id| self.shows_line(*id)).map(CodeRow::Line));
             }
@@ -101,7 +103,7 @@ impl CodeListing<'_> {
 
     /// The row that the user has selected, or else the handler of the explained step.
     pub fn selected(&self) -> Option<CodeRow> {
-        self.pane.selected.or_else(|| self.default_handler().map(CodeRow::Handler))
+        self.pane.selected.or_else(|| self.default_handler().map(|index| CodeRow::Handler { index }))
     }
 
     /// The handler of the explained step, or else one that the step has run, or else the first one that is listed.
@@ -180,7 +182,7 @@ impl CodeListing<'_> {
     /// What `enter` does on a row, and its label.
     pub fn enter_action(&self, row: CodeRow) -> Result<(&'static str, LabCommand), UiText> {
         match row {
-            CodeRow::Handler(index) => {
+            CodeRow::Handler { index } => {
                 let label = if self.is_unfolded(index) { "algorithm.fold" } else { "algorithm.open" };
                 Ok((label, LabCommand::Algorithm(AlgorithmCommand::ToggleFold { handler: index })))
             }

@@ -63,7 +63,7 @@ pub(crate) fn next(others: Vec<Page>) -> ActionResult {
 
 /// What `backtab` does: it opens the previous page, or in a view without pages, focuses the previous pane.
 pub(crate) fn previous_page_or_pane(mut others: Vec<Page>) -> LabCommand {
-    others.pop().map_or(LabCommand::MoveFocus(-1), |page| page.open)
+    others.pop().map_or(LabCommand::MoveFocus { by: -1 }, |page| page.open)
 }
 
 /// A button for each other page, for a touch screen.

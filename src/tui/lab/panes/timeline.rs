@@ -143,7 +143,7 @@ fn draw_branch(
     let name = cut(&history.branches()[branch].name, grid.name_width, theme.glyphs.more);
     let style = if branch == history.branch_index() { theme.strong } else { theme.dim };
     painter.put(line, (line.x, line.y), &format!("{mark}{name}"), style);
-    register_click(painter, line, Pane::Timeline, Some(Target::Branch(branch)));
+    register_click(painter, line, Pane::Timeline, Some(Target::Branch { index: branch }));
 
     draw_steps(painter, line, grid, index, cx);
     let Some(way_back) = &grid.way_back else { return };

@@ -258,7 +258,7 @@ fn record_table_clicks(painter: &mut Painter<'_>, areas: TableAreas, cx: PaneCon
         register_click(painter, area, Pane::InFlight, Some(Target::Node(node)));
     }
     for (index, area) in areas.headings {
-        register_click(painter, area, Pane::Nodes, Some(Target::ColumnHeading(index)));
+        register_click(painter, area, Pane::Nodes, Some(Target::ColumnHeading { index }));
     }
     if cx.run.facts().profile.log_field.is_some() {
         for (node, index, area) in areas.tiles {

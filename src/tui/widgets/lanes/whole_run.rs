@@ -45,7 +45,7 @@ impl RowTag {
 
 /// A line of the picture, by the indexes of the trail's rows.
 enum Line {
-    Row(usize),
+    Row { index: usize },
     Omitted(Range<usize>),
 }
 
@@ -56,7 +56,7 @@ fn abridge(count: usize, marked: Option<usize>, room: usize) -> Vec<Line> {
         let mut next = 0;
         for index in marked.filter(|marked| *marked < tail).into_iter().chain(tail..count) {
             lines.extend((next < index).then_some(Line::Omitted(next..index)));
-            lines.push(Line::Row(index));
+            lines.push(Line::Row { index });
             next = index + 1;
         }
         lines
@@ -66,7 +66,7 @@ fn abridge(count: usize, marked: Option<usize>, room: usize) -> Vec<Line> {
     // On a very low screen, the counts give way.
     fitting.unwrap_or_else(|| {
         let shortest = with_tail_from(count.saturating_sub(1));
-        shortest.into_iter().filter(|line| matches!(line, Line::Row(_))).take(room).collect()
+        shortest.into_iter().filter(|line| matches!(line, Line::Row { .. })).take(room).collect()
     })
 }
 
@@ -85,7 +85,7 @@ impl Lanes<'_, '_> {
         for line in abridge(scene.trail.len(), marked, area.height.into()) {
             let place = split_off_top(&mut area, 1);
             match line {
-                Line::Row(index) => self.draw_past_row(place, &scene.trail[index]),
+                Line::Row { index } => self.draw_past_row(place, &scene.trail[index]),
                 Line::Omitted(rows) => {
                     self.draw_omission(place, scene.trail[rows].iter().map(|row| row.steps.len()).sum())
                 }

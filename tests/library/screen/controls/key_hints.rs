@@ -286,7 +286,7 @@ fn told(meaning: &UiCommand, before: &App, now: &App) -> bool {
         UiCommand::ToggleMouse => now.is_mouse_on != before.is_mouse_on,
         UiCommand::NextTheme => now.theme.name != before.theme.name,
         UiCommand::Close => now.screens.lesson().is_none(),
-        UiCommand::Quit | UiCommand::MoveSelection(_) | UiCommand::Hint => true,
+        UiCommand::Quit | UiCommand::MoveSelection { .. } | UiCommand::Hint => true,
         other => panic!("{other:?} is not known here"),
     }
 }

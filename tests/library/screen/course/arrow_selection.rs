@@ -31,7 +31,7 @@ fn selected(state: &State) -> u64 {
 pub fn cell_of(state: &State, message: u64) -> Option<(u16, u16)> {
     let mut corners = state.hit_map.click_regions.iter().map(|(area, _)| (area.column, area.row));
     corners.find(|(column, row)| {
-        state.hit_map.command_at(*column, *row) == Some(&UiCommand::SelectMessage(message))
+        state.hit_map.command_at(*column, *row) == Some(&UiCommand::SelectMessage { id: message })
     })
 }
 

@@ -20,7 +20,7 @@ impl AlgorithmPane {
             AlgorithmCommand::ToggleFold { handler } => {
                 let is_open = self.listing(run).is_unfolded(handler);
                 self.toggled.insert(handler, !is_open);
-                self.selected = Some(CodeRow::Handler(handler));
+                self.selected = Some(CodeRow::Handler { index: handler });
             }
             AlgorithmCommand::ToggleExtensions => {
                 self.shows_all = !self.shows_all;
@@ -47,7 +47,7 @@ impl AlgorithmPane {
 
         let next = match selected {
             Some(CodeRow::Line(selected)) => lines.iter().copied().find(|id| *id > selected),
-            Some(CodeRow::Handler(selected)) => {
+            Some(CodeRow::Handler { index: selected }) => {
                 lines.iter().copied().find(|(handler, _)| *handler >= selected)
             }
             Some(CodeRow::ExtensionsToggle) => None,

@@ -149,7 +149,7 @@ fn first_visible(rows: &[(CodeRow, Line<'_>)], listing: &CodeListing<'_>, room: 
     let trace = &listing.trace;
     let selected = listing.selected();
     let selected_handler = selected.and_then(CodeRow::handler);
-    let follows_step = trace.handler_index.is_some_and(|index| selected == Some(CodeRow::Handler(index)));
+    let follows_step = trace.handler_index.is_some_and(|index| selected == Some(CodeRow::Handler { index }));
 
     let needed = range_of(rows, |row| Some(row) == selected);
     let wanted = range_of(rows, |row| {
@@ -206,7 +206,7 @@ impl EntryLook {
 
     /// The look of an entry that is not selected.
     fn of(entry: &Entry, row: CodeRow, listing: &CodeListing<'_>, theme: Theme) -> EntryLook {
-        let is_active_handler = matches!(row, CodeRow::Handler(index) if listing.trace.ran_handler(index));
+        let is_active_handler = matches!(row, CodeRow::Handler { index } if listing.trace.ran_handler(index));
         let has_run = entry.activity == RowActivity::Ran;
 
         let text = if entry.activity == RowActivity::BugActed {

@@ -25,7 +25,7 @@ pub(crate) fn add_outlook(pane: &OutlookPane, cx: PaneContext<'_>, rows: &mut Te
 
     let selected = selected_row(pane, cx);
     for index in 0..outlook.outcomes.len() {
-        rows.click_target = Some(Target::OutlookRow(index));
+        rows.click_target = Some(Target::OutlookRow { index });
         let style = if selected == Some(index) { theme.highlight } else { theme.text };
         rows.paragraph(&describe_outcome(outlook, index, catalog), style);
     }
@@ -50,7 +50,7 @@ fn add_exact_outlook(pane: &OutlookPane, cx: PaneContext<'_>, exact: &ExactOutlo
         rows.paragraph(&catalog.format(&text), theme.dim);
     }
     for (index, finding) in verdicts::listed_verdicts(exact).iter().enumerate() {
-        rows.click_target = Some(Target::OutlookRow(index));
+        rows.click_target = Some(Target::OutlookRow { index });
         let (start, reason) = verdicts::row(finding, catalog);
         rows.paragraph(start.trim_end(), if selected == Some(index) { theme.highlight } else { theme.text });
         if !reason.is_empty() {

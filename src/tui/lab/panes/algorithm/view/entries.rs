@@ -45,7 +45,7 @@ pub struct Entry {
 /// The entries that show a row of the listing.
 pub fn of(row: CodeRow, listing: &CodeListing<'_>, cx: PaneContext<'_>) -> Vec<Entry> {
     match row {
-        CodeRow::Handler(index) => vec![handler(index, listing, cx)],
+        CodeRow::Handler { index } => vec![handler(index, listing, cx)],
         CodeRow::Line(id) => line(id, listing, cx),
         CodeRow::ExtensionsToggle => {
             let shows_all = listing.pane.shows_all;

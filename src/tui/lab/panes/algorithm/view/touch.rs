@@ -28,7 +28,7 @@ pub fn add_to(panel: &mut Panel, pane: &AlgorithmPane, verdicts: &VerdictsPane, 
 fn add_row(panel: &mut Panel, row: CodeRow, listing: &CodeListing<'_>, cx: PaneContext<'_>) {
     let handlers = &listing.code.handlers;
     let row_name = match row {
-        CodeRow::Handler(index) => format!("handler-{}", handlers[index].id),
+        CodeRow::Handler { index } => format!("handler-{}", handlers[index].id),
         CodeRow::Line(id @ (handler, _)) => format!("line-{}-{}", handlers[handler].id, listing.line(id).id),
         CodeRow::ExtensionsToggle => "extensions".into(),
     };
