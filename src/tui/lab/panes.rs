@@ -23,18 +23,24 @@ pub mod verdicts;
 use crate::model::{MessageId, NodeId};
 use crate::sim::history::MomentId;
 use algorithm::CodeRow;
+use strum::{IntoStaticStr, VariantArray};
 
 /// A part of the lab's screen that can have the focus.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, IntoStaticStr, VariantArray)]
+#[strum(serialize_all = "lowercase")]
 pub enum Pane {
     /// The pending messages and timers.
     #[default]
+    #[strum(serialize = "next")]
     InFlight,
     /// The last event and its reasons.
+    #[strum(serialize = "now")]
     Explanation,
     /// A row for each node, with its log.
+    #[strum(serialize = "servers")]
     Nodes,
     /// The timeline with its branches.
+    #[strum(serialize = "time")]
     Timeline,
     /// The inside of the selected message or node. It takes the focus only to be scrolled.
     Inspector,
@@ -51,11 +57,10 @@ pub enum Pane {
 }
 
 impl Pane {
-    /// The panes with a fixed title, in tab order.
-    pub const ALL: [Pane; 9] = {
-        use Pane::*;
-        [InFlight, Explanation, Nodes, Timeline, Outlook, Algorithm, Verdicts, Clients, Guarantees]
-    };
+    /// The panes with a fixed title.
+    pub fn with_fixed_title() -> impl Iterator<Item = Pane> {
+        Pane::VARIANTS.iter().copied().filter(|pane| !matches!(pane, Pane::Inspector | Pane::Printed))
+    }
 
     /// Whether it opens over the right column.
     pub fn is_side_pane(self) -> bool {
@@ -64,19 +69,7 @@ impl Pane {
 
     /// Its name in catalog keys.
     pub fn name(self) -> &'static str {
-        match self {
-            Pane::InFlight => "next",
-            Pane::Explanation => "now",
-            Pane::Nodes => "servers",
-            Pane::Timeline => "time",
-            Pane::Inspector => "inspector",
-            Pane::Outlook => "outlook",
-            Pane::Algorithm => "algorithm",
-            Pane::Verdicts => "verdicts",
-            Pane::Clients => "clients",
-            Pane::Guarantees => "guarantees",
-            Pane::Printed => "printed",
-        }
+        self.into()
     }
 
     /// The catalog key of its title.

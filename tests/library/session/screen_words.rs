@@ -64,7 +64,7 @@ fn a_heading_has_the_value_of_its_field() {
 #[test]
 fn the_title_of_each_view_can_be_shown() {
     // The verdicts are the result of a long search, which `synod what-if` prints.
-    let panes = Pane::ALL.into_iter().filter(|pane| *pane != Pane::Verdicts).map(Pane::title_key);
+    let panes = Pane::with_fixed_title().filter(|pane| *pane != Pane::Verdicts).map(Pane::title_key);
     let printed = VIEWS.iter().filter(|view| view.is_in_lab_menu).map(|view| format!("pane.{}", view.name));
 
     let mut session = play(&format!("{BUSY}; back; branch other"));

@@ -146,7 +146,7 @@ fn space_performs_the_selected_event() {
 fn rare_panes_open_over_the_right_column_and_close_with_esc() {
     for language in [Language::En, Language::Zh] {
         for size in SIZES {
-            for pane in Pane::ALL.into_iter().filter(|pane| pane.is_side_pane()) {
+            for pane in Pane::with_fixed_title().filter(|pane| pane.is_side_pane()) {
                 let mut app =
                     app(session("raft", &[], &["fire n1 election", "settle", "request n1 x"]), language);
                 let _ = app.perform(pane.name());
