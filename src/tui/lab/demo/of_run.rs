@@ -43,7 +43,7 @@ impl BugDemo {
         let prevented =
             subject.prevention.and_then(|moment| history.step_to(moment)).filter(|step| step.breaks_rule());
         let marked_step = match violation {
-            _ if prevented.is_some() => prevented.map(|step| step.number),
+            _ if let Some(step) = prevented => Some(step.number),
             Some(violation) => {
                 CausalHistory::new(history).bug_action_behind(violation).map(|culprit| culprit.step)
             }

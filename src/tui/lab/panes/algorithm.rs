@@ -190,15 +190,13 @@ impl CodeListing<'_> {
                 let label = if self.pane.shows_all { "algorithm.hide" } else { "algorithm.show" };
                 Ok((label, LabCommand::Algorithm(AlgorithmCommand::ToggleExtensions)))
             }
-            CodeRow::Line(id) => {
-                if let Some(bug) = self.injected_bugs_of(id).next() {
-                    Ok(("algorithm.undo", LabCommand::Run(Event::FixBug(bug).into())))
-                } else if self.line(id).bug_changes.is_empty() {
-                    Err(UiText::plain("algorithm.fixed-line"))
-                } else {
-                    Ok(("algorithm.change", LabCommand::Menu(MenuKind::LineBugs)))
-                }
+            CodeRow::Line(id) if let Some(bug) = self.injected_bugs_of(id).next() => {
+                Ok(("algorithm.undo", LabCommand::Run(Event::FixBug(bug).into())))
             }
+            CodeRow::Line(id) if self.line(id).bug_changes.is_empty() => {
+                Err(UiText::plain("algorithm.fixed-line"))
+            }
+            CodeRow::Line(_) => Ok(("algorithm.change", LabCommand::Menu(MenuKind::LineBugs))),
         }
     }
 

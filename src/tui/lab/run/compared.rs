@@ -67,9 +67,8 @@ impl LabRun {
 
         let history = twin.history();
         let moment = history.cursor();
-        let (mut trail, known_rows, known_attempts) = match earlier
-            .filter(|earlier| earlier.kind == *twin.other())
-        {
+        let earlier = earlier.filter(|earlier| earlier.kind == *twin.other());
+        let (mut trail, known_rows, known_attempts) = match earlier {
             Some(unchanged) if unchanged.moment == moment => {
                 self.compared_run = Some(unchanged);
                 return Ok(());
