@@ -21,7 +21,8 @@ pub(super) struct Menu {
 impl Menu {
     /// The index that a digit chooses. Among numbers, it stands for itself and not for a position.
     pub fn index_of_digit(&self, digit: char) -> Option<usize> {
-        if self.entries.iter().all(|entry| entry.label.parse::<u64>().is_ok()) {
+        let lists_numbers = self.entries.iter().all(|entry| entry.label.parse::<u64>().is_ok());
+        if lists_numbers {
             self.entries.iter().position(|entry| entry.label == digit.to_string())
         } else {
             Some(digit_index(digit))
@@ -42,72 +43,92 @@ impl Entry {
     fn new(label: impl Into<String>, command: Command) -> Entry {
         Entry { label: label.into(), right_text: String::new(), note: String::new(), command }
     }
+
+    fn with_right_text(self, right_text: String) -> Entry {
+        Entry { right_text, ..self }
+    }
+
+    fn with_note(self, note: impl Into<String>) -> Entry {
+        Entry { note: note.into(), ..self }
+    }
+
+    /// Shows the time of a fault at the right.
+    fn with_time_of(self, fault: &Fault) -> Entry {
+        self.with_right_text(format!("{} s", seconds(fault.at)))
+    }
+
+    fn opens(&self, menu: MenuKind) -> bool {
+        matches!(self.command, Command::ShowMenu { kind, .. } if kind == menu)
+    }
 }
 
 impl Tradeoffs {
     /// Selects an entry of the open menu, if it has one with this index.
     pub(crate) fn select_entry(&mut self, index: usize, catalog: &MessageCatalog) {
-        if self.open_menu(catalog).is_some_and(|menu| index < menu.entries.len()) {
-            self.menu = self.menu.map(|(kind, _)| (kind, index));
+        let has_entry = self.open_menu(catalog).is_some_and(|menu| index < menu.entries.len());
+        if has_entry && let Some((_, selected)) = &mut self.menu {
+            *selected = index;
         }
     }
 
     pub(super) fn open_menu(&self, catalog: &MessageCatalog) -> Option<Menu> {
         let (kind, selected) = self.menu?;
+        Some(Menu {
+            title: self.menu_title(kind, catalog)?,
+            entries: self.menu_entries(kind, catalog)?,
+            selected,
+        })
+    }
+
+    /// `None` for a setting that the selected design does not have.
+    fn menu_title(&self, kind: MenuKind, catalog: &MessageCatalog) -> Option<String> {
         let at_cursor = |key| catalog.format(&UiText::plain(key).with("time", seconds(self.cursor_ms())));
 
-        let (title, entries) = match kind {
-            MenuKind::FaultTargets(action) => {
-                let key = match action {
-                    FaultAction::Kill => "tradeoffs.menu-kill",
-                    FaultAction::Restart => "tradeoffs.menu-restart",
-                    FaultAction::Isolate | FaultAction::Cut => "tradeoffs.menu-isolate",
-                    FaultAction::Slow(..) => "tradeoffs.menu-slow",
-                    FaultAction::Heal => "tradeoffs.menu-network",
-                };
-                (at_cursor(key), self.target_entries(action, catalog))
+        Some(match kind {
+            MenuKind::FaultTargets(FaultAction::Kill) => at_cursor("tradeoffs.menu-kill"),
+            MenuKind::FaultTargets(FaultAction::Restart) => at_cursor("tradeoffs.menu-restart"),
+            MenuKind::FaultTargets(FaultAction::Slow(..)) => at_cursor("tradeoffs.menu-slow"),
+            MenuKind::FaultTargets(FaultAction::Isolate | FaultAction::Cut) | MenuKind::PartitionSide(_) => {
+                at_cursor("tradeoffs.menu-isolate")
             }
-            MenuKind::NetworkFaults => (at_cursor("tradeoffs.menu-network"), self.network_entries(catalog)),
-            MenuKind::PartitionSide(side) => {
-                (at_cursor("tradeoffs.menu-isolate"), self.split_entries(side, catalog))
+            MenuKind::FaultTargets(FaultAction::Heal) | MenuKind::NetworkFaults => {
+                at_cursor("tradeoffs.menu-network")
             }
-            MenuKind::RemoveFault => {
-                (catalog.get("tradeoffs.menu-remove").into(), self.removal_entries(catalog))
-            }
-            MenuKind::Settings => {
-                let names = self.question.design_names(&self.experiment, catalog);
-                (names[self.design].clone(), self.setting_entries(catalog))
-            }
-            MenuKind::SettingValues { setting: index } => {
-                let setting = *self.selected_design().settings().get(index)?;
-                (setting_name(setting, catalog).into(), self.value_entries(setting, catalog))
-            }
-            MenuKind::Seeds => {
-                let entry =
-                    |seed: u64| Entry::new(seed.to_string(), self.change(|changed| changed.seed = seed));
-                (catalog.get("tradeoffs.seed").into(), (1..=MAX_SEED).map(entry).collect())
-            }
-        };
-        Some(Menu { title, entries, selected })
+            MenuKind::RemoveFault => catalog.get("tradeoffs.menu-remove").into(),
+            MenuKind::Settings => self.question.design_names(&self.experiment, catalog)[self.design].clone(),
+            MenuKind::SettingValues { setting } => setting_name(self.setting_at(setting)?, catalog).into(),
+            MenuKind::Seeds => catalog.get("tradeoffs.seed").into(),
+        })
+    }
+
+    /// `None` for a setting that the selected design does not have.
+    fn menu_entries(&self, kind: MenuKind, catalog: &MessageCatalog) -> Option<Vec<Entry>> {
+        Some(match kind {
+            MenuKind::FaultTargets(action) => self.target_entries(action, catalog),
+            MenuKind::NetworkFaults => self.network_entries(catalog),
+            MenuKind::PartitionSide(side) => self.split_entries(side, catalog),
+            MenuKind::RemoveFault => self.removal_entries(catalog),
+            MenuKind::Settings => self.setting_entries(catalog),
+            MenuKind::SettingValues { setting } => self.value_entries(self.setting_at(setting)?, catalog),
+            MenuKind::Seeds => self.seed_entries(),
+        })
     }
 
     /// Opens the menu that leads to this one, at the entry that does. `None` if a key leads there.
     pub(super) fn return_from_submenu(&self, submenu: MenuKind, catalog: &MessageCatalog) -> Option<Command> {
         // A partition begins without any node.
-        let submenu = if let MenuKind::PartitionSide(_) = submenu {
-            MenuKind::PartitionSide(NodeSet::default())
-        } else {
-            submenu
+        let submenu = match submenu {
+            MenuKind::PartitionSide(_) => MenuKind::PartitionSide(NodeSet::default()),
+            other => other,
         };
-        let opens_it = |entry: &Entry| matches!(entry.command, Command::ShowMenu { kind, selected: _ } if kind == submenu);
 
-        let parents = [
-            (MenuKind::NetworkFaults, self.network_entries(catalog)),
-            (MenuKind::Settings, self.setting_entries(catalog)),
-        ];
-        parents.into_iter().find_map(|(kind, entries)| {
-            Some(Command::ShowMenu { kind, selected: entries.iter().position(opens_it)? })
-        })
+        for kind in [MenuKind::NetworkFaults, MenuKind::Settings] {
+            let entries = self.menu_entries(kind, catalog)?;
+            if let Some(selected) = entries.iter().position(|entry| entry.opens(submenu)) {
+                return Some(Command::ShowMenu { kind, selected });
+            }
+        }
+        None
     }
 
     /// Opens the menu of a fault's targets. The nodes come first, for their digits, and the entry after them is selected.
@@ -126,6 +147,10 @@ impl Tradeoffs {
         &self.experiment.designs[self.design]
     }
 
+    fn setting_at(&self, index: usize) -> Option<Setting> {
+        self.selected_design().settings().get(index).copied()
+    }
+
     /// The nodes of the larger design.
     fn nodes(&self) -> impl Iterator<Item = NodeId> {
         let [first, second] = &self.experiment.designs;
@@ -139,6 +164,7 @@ impl Tradeoffs {
         Site::VARIANTS.iter().copied().filter(exists).map(Target::Site)
     }
 
+    /// The command that replaces the experiment with an edited copy.
     fn change(&self, edit: impl FnOnce(&mut Experiment)) -> Command {
         let mut changed = self.experiment.clone();
         edit(&mut changed);
@@ -150,22 +176,23 @@ impl Tradeoffs {
     }
 
     fn target_entries(&self, action: FaultAction, catalog: &MessageCatalog) -> Vec<Entry> {
-        let mut targets: Vec<Target> =
-            self.nodes().map(|node| Target::Nodes(NodeSet::from_iter([node]))).collect();
-        targets.extend(self.sites());
+        let entry = |target: Target| Entry::new(target.name(catalog), self.add_fault(action, target));
+
+        let mut entries = Vec::new();
+        for node in self.nodes() {
+            entries.push(entry(Target::Nodes(NodeSet::from_iter([node]))));
+        }
+        entries.extend(self.other_site_entries(action, catalog));
+        entries.extend(self.sites().map(entry));
         if action != FaultAction::Restart {
-            targets.push(Target::Leader);
+            entries.push(entry(Target::Leader));
         }
         if action != FaultAction::Cut {
-            targets.push(Target::All);
+            entries.push(entry(Target::All));
         }
 
         let note = if action == FaultAction::Kill { catalog.get("tradeoffs.about-kill") } else { "" };
-        let entry = |target: Target| Entry::new(target.name(catalog), self.add_fault(action, target));
-        let mut entries: Vec<Entry> = targets.into_iter().map(entry).collect();
-        let after_nodes = self.nodes().count();
-        entries.splice(after_nodes..after_nodes, self.other_site_entries(action, catalog));
-        entries.into_iter().map(|entry| Entry { note: note.into(), ..entry }).collect()
+        entries.into_iter().map(|entry| entry.with_note(note)).collect()
     }
 
     /// If this has already happened to a site, lets it happen to another one instead.
@@ -173,47 +200,47 @@ impl Tradeoffs {
         let faults = &self.experiment.faults;
         let hits_site = |fault: &Fault| fault.action == action && matches!(fault.target, Target::Site(_));
         let Some(index) = faults.iter().position(hits_site) else { return Vec::new() };
-        let fault = faults[index];
+        let fault = &faults[index];
 
-        let entry = |site: Target| {
+        let mut entries = Vec::new();
+        for site in self.sites().filter(|site| *site != fault.target) {
             let label = UiText::plain("tradeoffs.instead")
                 .with("name", site.name(catalog))
                 .with("old", fault.target.name(catalog));
-            let command = self.change(|changed| changed.faults[index].target = site);
-            Entry {
-                right_text: format!("{} s", seconds(fault.at)),
-                ..Entry::new(catalog.format(&label), command)
-            }
-        };
-        self.sites().filter(|site| *site != fault.target).map(entry).collect()
+            let move_fault = self.change(|changed| changed.faults[index].target = site);
+            entries.push(Entry::new(catalog.format(&label), move_fault).with_time_of(fault));
+        }
+        entries
     }
 
     fn network_entries(&self, catalog: &MessageCatalog) -> Vec<Entry> {
         let (low, high) = SLOW_MS;
-        let slow =
-            Entry::new(catalog.get("tradeoffs.slow"), self.choose_target(FaultAction::Slow(low, high)));
+        let isolate = self.choose_target(FaultAction::Cut);
+        let split = Command::ShowMenu { kind: MenuKind::PartitionSide(NodeSet::default()), selected: 0 };
+        let slow = self.choose_target(FaultAction::Slow(low, high));
+        let heal = self.add_fault(FaultAction::Heal, Target::All);
+
         vec![
-            Entry::new(catalog.get("tradeoffs.isolate"), self.choose_target(FaultAction::Cut)),
-            Entry::new(
-                catalog.get("tradeoffs.split"),
-                Command::ShowMenu { kind: MenuKind::PartitionSide(NodeSet::default()), selected: 0 },
-            ),
-            Entry { right_text: format!("{low}–{high} ms"), ..slow },
-            Entry::new(catalog.get("tradeoffs.heal"), self.add_fault(FaultAction::Heal, Target::All)),
+            Entry::new(catalog.get("tradeoffs.isolate"), isolate),
+            Entry::new(catalog.get("tradeoffs.split"), split),
+            Entry::new(catalog.get("tradeoffs.slow"), slow).with_right_text(format!("{low}–{high} ms")),
+            Entry::new(catalog.get("tradeoffs.heal"), heal),
         ]
     }
 
+    /// A check box for each node, and the entry that cuts off the checked ones.
     fn split_entries(&self, side: NodeSet, catalog: &MessageCatalog) -> Vec<Entry> {
         let mut entries = Vec::new();
         for node in self.nodes() {
+            let is_checked = side.contains(node);
+            let mark = if is_checked { 'x' } else { ' ' };
+
             let alone = NodeSet::from_iter([node]);
-            let (mark, toggled) =
-                if side.contains(node) { ('x', side.without(alone)) } else { (' ', side.union(alone)) };
-            entries.push(Entry::new(
-                format!("[{mark}] {node}"),
-                Command::ShowMenu { kind: MenuKind::PartitionSide(toggled), selected: node.index() },
-            ));
+            let toggled = if is_checked { side.without(alone) } else { side.union(alone) };
+            let toggle = Command::ShowMenu { kind: MenuKind::PartitionSide(toggled), selected: node.index() };
+            entries.push(Entry::new(format!("[{mark}] {node}"), toggle));
         }
+
         if !side.is_empty() {
             let split = self.add_fault(FaultAction::Cut, Target::Nodes(side));
             entries.push(Entry::new(catalog.get("tradeoffs.split-these"), split));
@@ -224,63 +251,73 @@ impl Tradeoffs {
     fn removal_entries(&self, catalog: &MessageCatalog) -> Vec<Entry> {
         let mut entries = Vec::new();
         for (index, fault) in self.experiment.faults.iter().enumerate() {
+            let label = self.fault_label(&[*fault], catalog);
             let remove = self.change(|changed| {
                 changed.faults.remove(index);
             });
-            entries.push(Entry {
-                right_text: format!("{} s", seconds(fault.at)),
-                ..Entry::new(self.fault_label(&[*fault], catalog), remove)
-            });
+            entries.push(Entry::new(label, remove).with_time_of(fault));
         }
         entries
     }
 
+    /// The settings of the selected design, and then the seed. Each opens its values at the current one.
     fn setting_entries(&self, catalog: &MessageCatalog) -> Vec<Entry> {
         let design = self.selected_design();
+
         let mut entries = Vec::new();
         for (index, setting) in design.settings().into_iter().enumerate() {
             let value = design.get(setting);
-            let current =
-                design.offered_values(setting).iter().position(|offered| *offered == value).unwrap_or(0);
-            let note = match setting {
-                Setting::Option(option) if option.accepts_range => {
-                    catalog.get("tradeoffs.about-timeouts").into()
-                }
-                Setting::Option(option) => catalog.get(&format!("option.{}", option.name)).into(),
-                Setting::Sites => catalog.get("tradeoffs.about-sites").into(),
-                Setting::Nodes | Setting::ReadMode => value_note(setting, &value, catalog),
-            };
-            let command =
-                Command::ShowMenu { kind: MenuKind::SettingValues { setting: index }, selected: current };
-            entries.push(Entry {
-                label: setting_name(setting, catalog).into(),
-                right_text: value,
-                note,
-                command,
-            });
+            let offered = design.offered_values(setting);
+            let selected = offered.iter().position(|offered| *offered == value).unwrap_or(0);
+            let open = Command::ShowMenu { kind: MenuKind::SettingValues { setting: index }, selected };
+
+            let note = setting_note(setting, &value, catalog);
+            entries.push(
+                Entry::new(setting_name(setting, catalog), open).with_right_text(value).with_note(note),
+            );
         }
 
-        let seed = self.experiment.seed;
-        entries.push(Entry {
-            label: catalog.get("tradeoffs.seed").into(),
-            right_text: seed.to_string(),
-            note: catalog.get("tradeoffs.about-seed").into(),
-            command: Command::ShowMenu {
-                kind: MenuKind::Seeds,
-                selected: seed.clamp(1, MAX_SEED) as usize - 1,
-            },
-        });
+        entries.push(self.seed_setting_entry(catalog));
         entries
     }
 
+    fn seed_setting_entry(&self, catalog: &MessageCatalog) -> Entry {
+        let seed = self.experiment.seed;
+        let selected = seed.clamp(1, MAX_SEED) as usize - 1;
+        let open = Command::ShowMenu { kind: MenuKind::Seeds, selected };
+
+        Entry::new(catalog.get("tradeoffs.seed"), open)
+            .with_right_text(seed.to_string())
+            .with_note(catalog.get("tradeoffs.about-seed"))
+    }
+
+    fn seed_entries(&self) -> Vec<Entry> {
+        let entry = |seed: u64| Entry::new(seed.to_string(), self.change(|changed| changed.seed = seed));
+        (1..=MAX_SEED).map(entry).collect()
+    }
+
+    /// The offered values of a setting that the selected design accepts.
     fn value_entries(&self, setting: Setting, catalog: &MessageCatalog) -> Vec<Entry> {
-        let entry = |value: String| {
+        let mut entries = Vec::new();
+        for value in self.selected_design().offered_values(setting) {
             let mut changed = self.experiment.clone();
-            changed.designs[self.design].set(setting, &value)?;
-            let note = value_note(setting, &value, catalog);
-            Some(Entry { note, ..Entry::new(value, Command::SetExperiment(Box::new(changed))) })
-        };
-        self.selected_design().offered_values(setting).into_iter().filter_map(entry).collect()
+            let is_accepted = changed.designs[self.design].set(setting, &value).is_some();
+            if is_accepted {
+                let note = value_note(setting, &value, catalog);
+                entries.push(Entry::new(value, Command::SetExperiment(Box::new(changed))).with_note(note));
+            }
+        }
+        entries
+    }
+}
+
+/// What a setting means, or else what its current value does.
+fn setting_note(setting: Setting, value: &str, catalog: &MessageCatalog) -> String {
+    match setting {
+        Setting::Option(option) if option.accepts_range => catalog.get("tradeoffs.about-timeouts").into(),
+        Setting::Option(option) => catalog.get(&format!("option.{}", option.name)).into(),
+        Setting::Sites => catalog.get("tradeoffs.about-sites").into(),
+        Setting::Nodes | Setting::ReadMode => value_note(setting, value, catalog),
     }
 }
 
