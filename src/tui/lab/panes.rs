@@ -22,7 +22,7 @@ pub mod verdicts;
 
 use crate::model::{MessageId, NodeId};
 use crate::sim::history::MomentId;
-use algorithm::CodeRow;
+use algorithm::row::CodeRow;
 use strum::{IntoStaticStr, VariantArray};
 
 /// A part of the lab's screen that can have the focus.

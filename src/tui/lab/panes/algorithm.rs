@@ -9,33 +9,14 @@ use crate::model::{Event, Facts, InjectedBug, UiText};
 use crate::tui::action::{LabCommand, MenuKind};
 use crate::tui::lab::run::LabRun;
 use command::AlgorithmCommand;
+use row::CodeRow;
 use std::collections::BTreeMap;
 
 pub mod command;
 pub(crate) mod keys;
+pub mod row;
 pub(crate) mod update;
 pub(crate) mod view;
-
-/// A row of the algorithm pane.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum CodeRow {
-    Handler {
-        index: usize,
-    },
-    Line(LineId),
-    /// Shows or hides the lines that this cluster does not usually run.
-    ExtensionsToggle,
-}
-
-impl CodeRow {
-    /// The index of the handler that the row belongs to.
-    pub fn handler(self) -> Option<usize> {
-        match self {
-            CodeRow::Handler { index } | CodeRow::Line((index, _)) => Some(index),
-            CodeRow::ExtensionsToggle => None,
-        }
-    }
-}
 
 /// What the user has selected, opened and folded in the pseudocode.
 #[derive(Debug, Default)]

@@ -5,8 +5,9 @@ use crate::explain::pseudocode::{Line, Pseudocode};
 use crate::model::{InjectedBug, UiText};
 use crate::tui::action::{LabCommand, MenuKind};
 use crate::tui::lab::demo::featured;
+use crate::tui::lab::panes::algorithm::AlgorithmPane;
 use crate::tui::lab::panes::algorithm::command::AlgorithmCommand;
-use crate::tui::lab::panes::algorithm::{AlgorithmPane, CodeRow};
+use crate::tui::lab::panes::algorithm::row::CodeRow;
 use crate::tui::lab::run::LabRun;
 
 /// The featured bugs by their titles, and two items that lead to the others: by line, and by name.

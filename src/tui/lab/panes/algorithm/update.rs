@@ -4,7 +4,8 @@
 //! bugs that the user can inject would alter it. A [`LineId`] is the index of a handler with the index of a line in it.
 
 use super::command::AlgorithmCommand;
-use super::{AlgorithmPane, CodeListing, CodeRow};
+use super::row::CodeRow;
+use super::{AlgorithmPane, CodeListing};
 use crate::explain::pseudocode::LineId;
 use crate::model::{Event, InjectedBug};
 use crate::tui::lab::panes::request::PaneRequest;

@@ -15,7 +15,8 @@
 //! A *handler* is the code for one kind of event, and can be folded. An [`Entry`] is one line of it as text, and its
 //! *aside* is the remark at its right: a citation, what the line did, or the name of a bug.
 
-use super::{AlgorithmPane, CodeListing, CodeRow};
+use super::row::CodeRow;
+use super::{AlgorithmPane, CodeListing};
 use crate::tui::lab::panes::drawing::{
     PaneContext, register_click, register_scrollable_pane, spans_with_styled_keys,
 };

@@ -7,7 +7,8 @@
 
 use crate::explain::pseudocode::{BugChange, ExecutedLine, Line, LineId};
 use crate::model::{Datum, Event, labels};
-use crate::tui::lab::panes::algorithm::{CodeListing, CodeRow};
+use crate::tui::lab::panes::algorithm::CodeListing;
+use crate::tui::lab::panes::algorithm::row::CodeRow;
 use crate::tui::lab::panes::drawing::PaneContext;
 
 /// What a row is in the diff between the paper and the injected bugs.

@@ -3,7 +3,8 @@
 use super::entries::{self, Diff, Entry, RowActivity};
 use super::legend_items;
 use crate::tui::action::{LabCommand, UiCommand};
-use crate::tui::lab::panes::algorithm::{AlgorithmPane, CodeListing, CodeRow};
+use crate::tui::lab::panes::algorithm::row::CodeRow;
+use crate::tui::lab::panes::algorithm::{AlgorithmPane, CodeListing};
 use crate::tui::lab::panes::drawing::PaneContext;
 use crate::tui::lab::panes::verdicts::{self, VerdictsPane};
 use crate::tui::lab::panes::{Pane, Target};
