@@ -162,7 +162,7 @@ impl Deck<'_> {
         let is_shown = !matches!(command, ScriptCommand::SetClock(_) | ScriptCommand::Expect(_));
         if !has_caption && (!is_shown || names_its_events(&command)) {
             self.steps_without_slide +=
-                play(self.lab.run.edit().without_journal(), command, &mut self.events_left)?;
+                play(self.lab.run.session_ahead_of_picture(), command, &mut self.events_left)?;
             return Ok(());
         }
         self.add_phases()?;
@@ -172,7 +172,7 @@ impl Deck<'_> {
 
         let (from, earlier_run) = self.lab.run.step_id();
         let earlier = self.lab.view_before_key();
-        let count = play(self.lab.run.edit().without_journal(), command, &mut self.events_left)?;
+        let count = play(self.lab.run.session_ahead_of_picture(), command, &mut self.events_left)?;
         let (to, run) = self.lab.run.step_id();
         slide::refresh(&mut self.lab, if run == earlier_run { count as usize } else { 0 });
         let lines = Vec::from_iter(is_shown.then(|| self.location(to).unwrap_or(line)));
@@ -236,7 +236,7 @@ impl Deck<'_> {
         if self.steps_without_slide == 0 {
             return Ok(());
         }
-        let session = self.lab.run.edit().without_journal();
+        let session = self.lab.run.session_ahead_of_picture();
         let (last_step, now) = (session.cluster().step_count(), session.now());
         session.run(ScriptCommand::Back(std::mem::take(&mut self.steps_without_slide)), &mut |_| {})?;
 
@@ -250,7 +250,7 @@ impl Deck<'_> {
 
         // Going back has forgotten any wait after the last step.
         if now > self.lab.run.session().now() {
-            self.lab.run.edit().without_journal().run(ScriptCommand::SetClock(now), &mut |_| {})?;
+            self.lab.run.session_ahead_of_picture().run(ScriptCommand::SetClock(now), &mut |_| {})?;
         }
         Ok(())
     }

@@ -289,8 +289,8 @@ pub fn record_deliveries(app: &mut App, deliveries: &str) {
     let lab = app.screens.lab_mut().unwrap();
     let deliveries: Vec<&str> = deliveries.split(',').collect();
     for message in &deliveries {
-        lab.run.edit().without_journal().read(&format!("deliver {message}"), &mut |_| {}).unwrap();
+        lab.run.session_ahead_of_picture().read(&format!("deliver {message}"), &mut |_| {}).unwrap();
     }
-    lab.run.edit().without_journal().read(&format!("back {}", deliveries.len()), &mut |_| {}).unwrap();
+    lab.run.session_ahead_of_picture().read(&format!("back {}", deliveries.len()), &mut |_| {}).unwrap();
     lab.refresh();
 }

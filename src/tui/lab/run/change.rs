@@ -56,18 +56,8 @@ impl LabRun {
     }
 
     /// Lets the session run ahead of the picture, as the slides of a script do until they know where a phase ends. The
-    /// next change of the step catches up.
-    pub fn edit(&mut self) -> SessionAhead<'_> {
-        SessionAhead(&mut self.session)
-    }
-}
-
-/// A session whose changes are neither shown nor resumed.
-#[derive(Debug)]
-pub struct SessionAhead<'a>(&'a mut Session);
-
-impl<'a> SessionAhead<'a> {
-    pub fn without_journal(self) -> &'a mut Session {
-        self.0
+    /// next change of the step catches up. The journal does not record these steps.
+    pub fn session_ahead_of_picture(&mut self) -> &mut Session {
+        &mut self.session
     }
 }

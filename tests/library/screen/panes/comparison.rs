@@ -204,7 +204,7 @@ fn play_with_faults(protocol: &str, other: &str, seed: u64) {
     assert!(is_last_write_confirmed(&twin(&app)) || other == "timeouts", "{protocol}: {keys}");
 
     // A jump, and a comparison that begins only at that step, give the twin that the keys gave.
-    let session: &mut Session = app.screens.lab_mut().unwrap().run.edit().without_journal();
+    let session: &mut Session = app.screens.lab_mut().unwrap().run.session_ahead_of_picture();
     for (moment, expected) in seen {
         session.read(&format!("goto {moment}"), &mut |_| {}).unwrap();
         let mut past = session.copy_until(moment);
@@ -380,7 +380,7 @@ fn only_a_comparison_that_resends_too_much_ends_and_says_why() {
     assert!(lab(&app).run.facts().clients.len() == 100 && lab(&app).run.session().twin().is_none());
     assert!(screen_prose(&mut app, NARROW).contains("would take too much time and memory"));
 
-    let session = app.screens.lab_mut().unwrap().run.edit().without_journal();
+    let session = app.screens.lab_mut().unwrap().run.session_ahead_of_picture();
     session.compare(Some(OtherRun::SameFaults(Variation::Protocol))).unwrap();
     assert!(
         session.twin().unwrap().facts().time >= session.cluster().time() - 50,
