@@ -1,4 +1,4 @@
-//! The bugs to try first. Each breaks a rule of the basic algorithm, and has a short script in `assets/stories`.
+//! The bugs to try first. Each breaks a rule of the basic algorithm, and has a short script in `assets/demos`.
 //!
 //! A script marks the step at which the correct rule prevents the harm, and its last line names the violated guarantee.
 //! A replay would repeat the timeouts, so the script of a timer bug is one of the [`situations`] instead.
@@ -8,7 +8,7 @@ use crate::model::{InjectedBug, Profile, UiText};
 use crate::session::{CommandError, Session, situations};
 use include_dir::{Dir, include_dir};
 
-static SCRIPTS: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/assets/stories");
+static SCRIPTS: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/assets/demos");
 
 const PREVENTION_MARK: &str = "# Without the bug, the next step prevents the harm.";
 

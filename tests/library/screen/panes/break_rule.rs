@@ -165,7 +165,7 @@ fn every_featured_bug_violates_its_guarantee_and_the_same_moves_without_it_viola
         // `timer_bugs.rs` has the one that violates nothing.
         let bugs: Vec<_> =
             featured::of(entry.profile).filter(|it| it.bug.name != "refusal-resets-timer").collect();
-        let folder = format!("{}/assets/stories/{}", env!("CARGO_MANIFEST_DIR"), entry.profile.name);
+        let folder = format!("{}/assets/demos/{}", env!("CARGO_MANIFEST_DIR"), entry.profile.name);
         assert_eq!(paths_in(folder).len(), bugs.len());
 
         let mut app = home_lab(entry.profile.name, "b");
