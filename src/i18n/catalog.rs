@@ -8,7 +8,7 @@
 
 use super::template::{self, Format};
 use super::wording::{self, Entry, Source};
-use super::{Language, touch};
+use super::{Adjustment, Language, touch};
 use crate::model::{Field, NodeNames};
 use rustc_hash::FxHashMap;
 use std::collections::BTreeMap;
@@ -220,6 +220,12 @@ impl MessageCatalog {
     pub(crate) fn lists(&self, key: &str, argument: &str) -> bool {
         let mut placeholders = template::placeholders(self.find(key).unwrap_or_default());
         placeholders.any(|(name, format)| name == argument && format.lists())
+    }
+
+    /// The arguments for which an entry allows this change, in the order in which it prints them.
+    pub(crate) fn adjustable(&self, key: &str, adjustment: Adjustment) -> Vec<&str> {
+        let placeholders = template::placeholders(self.find(key).unwrap_or_default());
+        placeholders.filter(|(_, format)| format.allows(adjustment)).map(|(name, _)| name).collect()
     }
 
     /// Whether an entry has a singular and a plural form for this argument.

@@ -84,7 +84,9 @@ impl MessageCatalog {
 
         let text = match format {
             Format::Value => usual(),
-            Format::Filter(filter) => self.filtered(filter, value, arguments).unwrap_or_else(usual),
+            Format::Filter(filter) | Format::Fixed(filter) => {
+                self.filtered(filter, value, arguments).unwrap_or_else(usual)
+            }
             Format::LogEnd { term } => self.log_end_phrase(value, arguments::find(arguments, term)?),
             Format::Plural { one, other } => String::from(if is_singular(value) { one } else { other }),
             Format::Minus(subtrahend) => {

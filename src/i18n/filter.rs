@@ -55,10 +55,32 @@ pub(super) enum Filter {
     Abridged,
 }
 
+/// A change to an argument, by which sentences are merged or shortened. The filter of its placeholder decides whether
+/// the entry allows it. An entry that needs a value just as it is says so: `{{ voters | and fixed }}`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[cfg_attr(not(feature = "screen"), allow(dead_code, reason = "only a screen shortens sentences"))]
+pub(crate) enum Adjustment {
+    /// Items are added to a list.
+    Extend,
+    /// A list gives way to the number of its items.
+    Count,
+    /// A client's value loses its end.
+    Cut,
+}
+
 impl Filter {
-    /// Whether the filter makes room for several subjects or objects, so that sentences can be merged.
+    /// Whether the filter makes room for several subjects or objects.
     pub fn has_conjunction(self) -> bool {
         matches!(self, Filter::And | Filter::Whose | Filter::Object)
+    }
+
+    /// Whether its phrase stays right if the value is changed in this way.
+    pub fn allows(self, adjustment: Adjustment) -> bool {
+        match adjustment {
+            Adjustment::Extend => self.has_conjunction(),
+            Adjustment::Count => matches!(self, Filter::And | Filter::Object),
+            Adjustment::Cut => matches!(self, Filter::Label | Filter::Command | Filter::Is),
+        }
     }
 }
 

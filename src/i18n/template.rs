@@ -3,7 +3,7 @@
 //! For example, in `{{ count }} {{ count | vote | votes }}{+ in term {{ term }}+}`, each pair of double braces is a
 //! *placeholder* for an argument. The text between `{+` and `+}` appears only at the detailed level.
 
-use super::filter::Filter;
+use super::filter::{Adjustment, Filter};
 
 /// What `{{ … }}` asks for.
 #[derive(Debug, PartialEq, Eq)]
@@ -12,6 +12,8 @@ pub(super) enum Format<'a> {
     Value,
     /// The phrase that a filter makes of the value.
     Filter(Filter),
+    /// The same phrase, of a value that allows no [`Adjustment`].
+    Fixed(Filter),
     /// The end of a log: the value is its last index, and the argument with this name its last term.
     LogEnd { term: &'a str },
     /// The value minus the argument with this name, or 0 if that is larger.
@@ -21,9 +23,14 @@ pub(super) enum Format<'a> {
 }
 
 impl Format<'_> {
+    /// Whether the entry stays right if the value is changed in this way.
+    pub fn allows(&self, adjustment: Adjustment) -> bool {
+        matches!(self, Format::Filter(filter) if filter.allows(adjustment))
+    }
+
     /// Whether it prints a list with a conjunction.
     pub fn lists(&self) -> bool {
-        matches!(self, Format::Filter(filter) if filter.has_conjunction())
+        matches!(self, Format::Filter(filter) | Format::Fixed(filter) if filter.has_conjunction())
     }
 
     /// Whether it prints the value in any other way.
@@ -54,6 +61,9 @@ pub(super) fn placeholder(text: &str) -> (&str, Format<'_>) {
         (Some(one), Some(other)) => (name, Format::Plural { one, other }),
         (Some(filter), None) if let Some(term) = filter.strip_prefix("log-end ") => {
             (name, Format::LogEnd { term })
+        }
+        (Some(filter), None) if let Some(Ok(filter)) = filter.strip_suffix(" fixed").map(str::parse) => {
+            (name, Format::Fixed(filter))
         }
         (Some(filter), None) if let Ok(filter) = filter.parse() => (name, Format::Filter(filter)),
         _ => match name.split_once(" - ") {
@@ -88,7 +98,7 @@ pub(super) fn at_level(entry: &str, detailed: bool) -> String {
 }
 
 /// Removes single spaces between Chinese characters, which appear around arguments that turn out to be Chinese.
-pub(crate) fn join_chinese(text: String) -> String {
+pub(super) fn join_chinese(text: String) -> String {
     if text.is_ascii() {
         return text;
     }

@@ -1,7 +1,7 @@
 //! Tests of the catalog syntax, and of a made-up third language that exists only in this build.
 
 use super::template::{self, Format};
-use super::{Language, MessageCatalog, language};
+use super::{Adjustment, Language, MessageCatalog, language};
 use crate::model::{Command, Datum, NodeId, NodeSet, UiText};
 use crate::teaching::lesson::markup::plain_lines;
 use crate::teaching::lesson::{Page, Runner, check, library};
@@ -103,6 +103,16 @@ fn only_a_nested_text_is_looked_up_and_it_sees_the_outer_arguments() {
     let format = |kind: Datum| catalog.format(&outer.clone().with("kind", kind));
     assert_eq!(format(UiText::plain("a.inner").with("two", 3_u64).into()), "(1 3)");
     assert_eq!(format(String::from("a.inner").into()), "(a.inner)");
+}
+
+#[test]
+fn the_filter_decides_how_a_value_can_be_adjusted_and_not_its_name() {
+    let catalog = MessageCatalog::from_entries(
+        "[a]\nb = '{{ x | whose }} {{ y | and }} {{ z | label }} {{ node | and fixed }} {{ value | label fixed }}'",
+    );
+    assert_eq!(catalog.adjustable("a.b", Adjustment::Extend), ["x", "y"]);
+    assert_eq!(catalog.adjustable("a.b", Adjustment::Count), ["y"]);
+    assert_eq!(catalog.adjustable("a.b", Adjustment::Cut), ["z"]);
 }
 
 /// A misspelled filter is ignored, so only this test reports it.

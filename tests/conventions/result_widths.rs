@@ -54,7 +54,9 @@ fn shortest_clauses(protocol: &str) -> Vec<String> {
 fn typical_value(placeholder: &str, protocol: &str, catalog: &MessageCatalog) -> String {
     match placeholder.split('|').map(str::trim).collect::<Vec<_>>()[..] {
         [_, _, plural] => plural.into(),
-        [_, "and" | "whose" | "object"] => catalog.fill("trail.counted-nodes", &[("count", 7_u64.into())]),
+        [_, "and" | "and fixed" | "whose" | "object"] => {
+            catalog.fill("trail.counted-nodes", &[("count", 7_u64.into())])
+        }
         [name, "is"] => {
             catalog.fill("phrase.has-value", &[("text", typical_value(name, protocol, catalog).into())])
         }

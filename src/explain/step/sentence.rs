@@ -6,20 +6,13 @@
 //! A *wording* is an entry in the message catalog, and its *arguments* are the named values that fill it.
 
 use super::Weight;
-use crate::i18n::{Language, MessageCatalog};
+use crate::i18n::{Adjustment, Language, MessageCatalog};
 use crate::model::overview::Tone;
 use crate::model::{Datum, NodeSet, UiText};
 use std::borrow::Cow;
 
-/// The arguments that may name several nodes, if a wording prints them as a list.
-const NODE_ARGUMENTS: [&str; 4] = ["node", "from", "to", "names"];
-
-/// The arguments that may be a client's value.
 #[cfg(feature = "screen")]
-const VALUE_ARGUMENTS: [&str; 4] = ["command", "value", "other", "wish"];
-/// The least width to which such a value is cut, with its ellipsis.
-#[cfg(feature = "screen")]
-const MIN_VALUE_COLUMNS: usize = 5;
+mod shorten;
 
 /// What may be appended to a clause.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -79,52 +72,6 @@ impl Sentence {
     /// The text for a list or a table.
     pub fn clause(&self, catalog: &MessageCatalog) -> String {
         self.with_addition(self.catalog(catalog).format(&self.text), catalog)
-    }
-
-    /// The clause without details. While it is wider than `columns`, it gives up its addition, the members in a change of
-    /// members, the names in a list of nodes, the ends of its values, and then its subject instead of those. At last it
-    /// takes the wording whose key ends in `-narrow`, if there is one.
-    #[cfg(feature = "screen")]
-    pub fn shortened_to(&self, columns: usize, catalog: &MessageCatalog) -> String {
-        let catalog = &catalog.without_detail();
-        let fits = |text: &String| crate::util::text_layout::width(text) <= columns;
-        let whole = self.clause(catalog);
-        if fits(&whole) {
-            return whole;
-        }
-
-        let mut text = self.text.clone();
-        for (_, value) in &mut text.arguments {
-            if value
-                .text()
-                .is_some_and(|command| crate::model::labels::describe_configuration(command).is_some())
-            {
-                *value = "account.change".into();
-            }
-        }
-        let named = catalog.format(&text);
-        if fits(&named) {
-            return named;
-        }
-        let count = |clause: &str| with_count_of_nodes(clause, &text.arguments, catalog);
-        let counted = count(&named);
-        if fits(&counted) {
-            return counted;
-        }
-
-        let excess = crate::util::text_layout::width(&counted) - columns;
-        let with_cut_values =
-            with_values_cut(&text, excess, catalog).map(|text| count(&catalog.format(&text)));
-        let predicate = NODE_ARGUMENTS.iter().find_map(|subject| {
-            // An arrow shows a single node, but a plural verb without its subject would look like a fault.
-            let mark = if nodes(&text.arguments, subject).len() > 1 { "… " } else { "" };
-            Some(format!("{mark}{}", catalog.format_after(subject, &text)?))
-        });
-        let without_subject = predicate.iter().flat_map(|clause| [clause.clone(), count(clause)]);
-        with_cut_values.into_iter().chain(without_subject).find(fits).unwrap_or_else(|| {
-            let narrow = format!("{}-narrow", text.key);
-            count(&if catalog.has(&narrow) { catalog.fill(&narrow, &text.arguments) } else { named.clone() })
-        })
     }
 
     /// The clause without its subject, if it begins with the acting node.
@@ -219,7 +166,7 @@ impl Sentence {
 
     /// Whether the wording has a list of nodes, to which others can be added.
     pub(super) fn can_be_shared(&self) -> bool {
-        ["node", "from"].iter().any(|argument| reference_catalog().lists(&self.text.key, argument))
+        !adjustable_nodes(&self.text, Adjustment::Extend, reference_catalog()).is_empty()
     }
 
     /// One sentence about the nodes of both, if the two differ only in their nodes.
@@ -234,14 +181,11 @@ impl Sentence {
 
     /// Finds the one argument in which two sentences name different nodes, if they are otherwise the same.
     pub(super) fn shared_subject(&self, other: &Sentence) -> Option<SharedSubject> {
-        for argument in NODE_ARGUMENTS {
+        for argument in adjustable_nodes(&self.text, Adjustment::Extend, reference_catalog()) {
             let ours = nodes(&self.text.arguments, argument);
             let theirs = nodes(&other.text.arguments, argument);
-            if !reference_catalog().lists(&self.text.key, argument) {
-                continue;
-            }
 
-            let subject = SharedSubject { argument, nodes: ours.iter().chain(theirs.iter()).collect() };
+            let subject = SharedSubject { argument, nodes: ours.union(theirs) };
             if self.about(subject).says_the_same(&other.about(subject)) {
                 return Some(subject);
             }
@@ -257,41 +201,16 @@ impl Sentence {
     }
 }
 
-/// A text whose values are `excess` columns narrower in all; `None` if they are too short for that.
-#[cfg(feature = "screen")]
-fn with_values_cut(text: &UiText, mut excess: usize, catalog: &MessageCatalog) -> Option<UiText> {
-    use crate::util::text_layout::{cut, width};
-
-    let mut text = text.clone();
-    for (name, value) in &mut text.arguments {
-        let Some(whole) = value.text() else { continue };
-        if excess == 0 || !VALUE_ARGUMENTS.contains(name) || !catalog.prints(&text.key, name) {
-            continue;
-        }
-
-        let whole = crate::util::text::escape_controls(whole).to_string();
-        let saved = excess.min(width(&whole).saturating_sub(MIN_VALUE_COLUMNS));
-        *value = cut(&whole, width(&whole) - saved, "…").into();
-        excess -= saved;
-    }
-    (excess == 0).then_some(text)
+/// The arguments with nodes for which a text's entry allows this change.
+fn adjustable_nodes(text: &UiText, adjustment: Adjustment, catalog: &MessageCatalog) -> Vec<&'static str> {
+    let names = catalog.adjustable(&text.key, adjustment).into_iter();
+    let arguments = names.filter_map(|name| text.arguments.iter().find(|(known, _)| *known == name));
+    arguments.filter(|(_, value)| has_nodes(value)).map(|(name, _)| *name).collect()
 }
 
-/// Replaces the longest list of nodes in a clause with their number.
-#[cfg(feature = "screen")]
-fn with_count_of_nodes(clause: &str, values: &Values, catalog: &MessageCatalog) -> String {
-    let lists = NODE_ARGUMENTS.iter().map(|argument| nodes(values, argument));
-    let Some(list) = lists.max_by_key(|list| list.len()).filter(|list| list.len() > 1) else {
-        return clause.into();
-    };
-
-    // The list may call the subject "itself".
-    let spell = |subject| catalog.fill("trail.named-nodes", &[("names", list.into()), ("node", subject)]);
-    let mut spellings = [Datum::Nothing, value(values, "node").clone()].into_iter().map(spell);
-    let Some(named) = spellings.find(|named| clause.contains(named)) else { return clause.into() };
-
-    let counted = catalog.fill("trail.counted-nodes", &[("count", list.len().into())]);
-    crate::i18n::join_chinese(clause.replacen(&named, &counted, 1))
+/// Whether a value is a node or a set of nodes.
+fn has_nodes(value: &Datum) -> bool {
+    matches!(value, Datum::Node(_) | Datum::Nodes(_))
 }
 
 /// The catalog that decides which parts a wording has and what they mention. All languages agree on that.
