@@ -53,6 +53,9 @@ pub(super) enum Filter {
     Evidence,
     /// A store or a list of slots in signs, abridged if it is long: "a=1, b=2, c=3 and 6 more keys".
     Abridged,
+
+    /// A remark in parentheses, with the space before them: " (m3)". Without a value, there is no remark.
+    Aside,
 }
 
 /// A change to an argument, by which sentences are merged or shortened. The filter of its placeholder decides whether
@@ -122,6 +125,9 @@ impl MessageCatalog {
             (Filter::Abridged, _) => self.abridged(value, |slot, contents| {
                 self.names().text(&Datum::Slots([(slot, contents.clone())].into_iter().collect()))
             })?,
+
+            (Filter::Aside, Datum::Nothing) => String::new(),
+            (Filter::Aside, _) => self.fill("phrase.aside", &[("text", value.clone())]),
             _ => return None,
         };
         Some(phrase)

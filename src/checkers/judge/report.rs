@@ -14,9 +14,10 @@ use super::settlement::{describe_doubts, likely_result};
 use super::verdict::{Judgement, VerdictKind};
 use crate::catalog::{Finding, IrregularStep};
 use crate::conformance::AssumedOrder;
+use crate::explain::step::event;
 use crate::i18n::MessageCatalog;
 use crate::model::rule::SUSPECTED_VIOLATION;
-use crate::model::{AnyEnvelope, Datum, Event, Reason, Risk, Violation};
+use crate::model::{Datum, Event, Reason, Risk, Violation};
 use crate::session::describe;
 use crate::sim::network::Envelope;
 
@@ -56,11 +57,8 @@ impl Judgement {
             causal_depth: 0,
             body,
         };
-        let text = describe::event_sentence(&step.event, Some(&message as &dyn AnyEnvelope), catalog);
-
-        // The Chinese sentence has the id in full-width parentheses.
-        let without_id = text.replace(&format!(" ({id})"), "").replace(&format!("（{id}）"), "");
-        self.recording.with_recorded_names(&without_id)
+        let text = event::without_message_id(event::text(&step.event, Some(&message), catalog));
+        self.recording.with_recorded_names(&catalog.format(&text))
     }
 
     /// The missing line that could explain a step.

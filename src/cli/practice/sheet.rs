@@ -10,11 +10,10 @@
 
 use crate::cli::page::{languages_starting_with, render};
 use crate::diagram::overview;
-use crate::explain::step::{StepDescriber, StepDescription};
+use crate::explain::step::{StepDescriber, StepDescription, event};
 use crate::i18n::{Language, MessageCatalog};
 use crate::model::{Datum, Diagnostic, Event, Facts};
 use crate::session::describe;
-use crate::sim::Step;
 use crate::teaching::practice::{
     CasePool, Consequence, ExampleRun, GivenState, Question, Rule, one_node_rule as node_rule,
     other_case_with_harm as case_with_harm,
@@ -332,7 +331,7 @@ fn describe_step(
     // The run does not show an earlier message being sent, so it lists the message's fields.
     let was_in_flight = start.messages.iter().any(|flight| step.event == Event::Deliver(flight.message.id()));
     let event_catalog = if was_in_flight { catalog.language.with_detail(true).catalog() } else { catalog };
-    let mut sentences = vec![without_id(describe::event(step, event_catalog), step)];
+    let mut sentences = vec![event::describe_without_message_id(step, event_catalog)];
 
     let is_mistake = index == 0;
     if is_mistake {
@@ -344,10 +343,4 @@ fn describe_step(
         sentences.extend(description.sentences_with_rules(catalog).into_iter().map(|(text, _)| text));
     }
     describe::join_sentences(sentences.into_iter())
-}
-
-/// Removes the id of the step's message, which means nothing on paper.
-fn without_id(sentence: String, step: &Step) -> String {
-    let Some(id) = step.message.as_deref().map(|message| message.id()) else { return sentence };
-    sentence.replace(&format!(" ({id})"), "").replace(&format!("（{id}）"), "")
 }

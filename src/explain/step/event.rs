@@ -207,11 +207,32 @@ fn bug_at(moment: MomentId, context: &StepContext<'_>) -> Option<Statement> {
 
 /// Describes the event of a step without its reasons.
 pub(crate) fn describe(step: &Step, catalog: &MessageCatalog) -> String {
-    let event = match step.message.as_deref() {
+    with_remarks(&text_with_message(step, catalog), step, catalog)
+}
+
+/// Like [`describe`], [without the id](without_message_id) of the step's message.
+#[cfg(feature = "terminal")]
+pub(crate) fn describe_without_message_id(step: &Step, catalog: &MessageCatalog) -> String {
+    with_remarks(&without_message_id(text_with_message(step, catalog)), step, catalog)
+}
+
+/// The [`text`] of an event for a reader who cannot look its message up, as on paper or in a report about a trace.
+pub(crate) fn without_message_id(mut event: UiText) -> UiText {
+    sentence::set(&mut event.arguments, "message", Datum::Nothing);
+    event
+}
+
+/// The text of a step's event, with its message if it has one.
+fn text_with_message(step: &Step, catalog: &MessageCatalog) -> UiText {
+    match step.message.as_deref() {
         Some(message) => text(&step.event, Some(message), catalog),
         None => text_of_step(step),
-    };
-    let mut description = catalog.format(&event);
+    }
+}
+
+/// Formats the text of a step's event, and adds why its message is lost or its command has no effect.
+fn with_remarks(event: &UiText, step: &Step, catalog: &MessageCatalog) -> String {
+    let mut description = catalog.format(event);
     description.extend(step.describe_drop().map(|cause| catalog.format(&cause)));
 
     // Warn about a command that looks like an update, but that the store does not support.
