@@ -138,6 +138,16 @@ fn all_languages_ask_for_known_filters_and_for_the_same_phrases() {
     }
 }
 
+#[test]
+fn a_quoted_label_has_the_same_form_without_its_quotation_marks() {
+    for catalog in Language::all().map(|language| language.with_detail(true).catalog()) {
+        let labels = catalog.all().filter(|(key, _)| key.starts_with("message.") && key.ends_with("-whole"));
+        for (key, entry) in labels {
+            assert_eq!(catalog.get(&format!("{key}-unquoted")), entry.replace(['“', '”'], ""), "{key}");
+        }
+    }
+}
+
 /// Adds a copy in brackets to each English text.
 fn translate(value: &mut Value) {
     match value {

@@ -42,8 +42,8 @@ fn message_label(cx: PaneContext<'_>, flight: &AnyInFlight) -> String {
         return format!("{name_in_paper} {}", describe::message_contents(message, catalog.names()));
     };
 
-    // The variant `-whole` of a label lists all entries, where the map shows only some.
-    let mut whole = UiText::new(format!("{}-whole", label.key), label.arguments.clone());
+    // The variant `-whole` of a label lists all entries, where the map shows only some. A list needs no quotation marks.
+    let mut whole = UiText::new(format!("{}-whole-unquoted", label.key), label.arguments.clone());
     if let Some(Datum::Entries(entries)) = message.field("entries") {
         let all: Datum = match entries.len() {
             1 => entries.into(),
@@ -51,7 +51,7 @@ fn message_label(cx: PaneContext<'_>, flight: &AnyInFlight) -> String {
         };
         whole = whole.with("all", all);
     }
-    let text = catalog.format(&whole).replace(['“', '”'], "");
+    let text = catalog.format(&whole);
 
     let detail_key = format!("{}-detail", label.key);
     if !catalog.has(&detail_key) || catalog.language.is_detailed() {
