@@ -56,6 +56,17 @@ impl MessageCatalog {
         Some(self.fill_entry(&text.key, predicate, &text.arguments))
     }
 
+    /// Formats what a text has before and after the placeholder of an argument, which the caller shows in a style of its
+    /// own. Returns `None` if the entry has no such placeholder.
+    pub(crate) fn format_around(&self, argument: &str, text: &UiText) -> Option<(String, String)> {
+        let placeholder = ["{{ ", argument, " }}"].concat();
+        let (before, after) = self.find(&text.key)?.split_once(&placeholder)?;
+
+        let before = self.fill_entry(&text.key, before, &text.arguments);
+        let after = self.fill_entry(&text.key, after, &text.arguments);
+        Some((before, after))
+    }
+
     /// Replaces each placeholder of an entry. One that cannot be filled is printed without its braces.
     fn fill_entry(&self, key: &str, entry: &str, arguments: &Arguments) -> String {
         let mut text = String::with_capacity(entry.len());

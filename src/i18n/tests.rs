@@ -115,6 +115,18 @@ fn the_filter_decides_how_a_value_can_be_adjusted_and_not_its_name() {
     assert_eq!(catalog.adjustable("a.b", Adjustment::Cut), ["z"]);
 }
 
+#[test]
+fn a_text_is_formatted_around_a_placeholder() {
+    let notice = UiText::plain("way.notice").with("statement", String::from("{{ key }}."));
+    for catalog in Language::all().map(Language::catalog) {
+        let (before, after) = catalog.format_around("key", &notice).unwrap();
+        assert_eq!(
+            format!("{before}u{after}"),
+            catalog.format(&notice.clone().with("key", String::from("u")))
+        );
+    }
+}
+
 /// A misspelled filter is ignored, so only this test reports it.
 #[test]
 fn all_languages_ask_for_known_filters_and_for_the_same_phrases() {

@@ -244,15 +244,10 @@ impl Runner {
             return Some(paragraph(self.language.catalog().get("way.locating")));
         }
 
-        let statement = self.describe_loss()?;
-        let notice = self.language.catalog().get(if self.is_loss_unproved() {
-            "way.notice-open"
-        } else {
-            "way.notice"
-        });
-        let (before, after) = notice.split_once("{{ key }}")?;
+        let wording = if self.is_loss_unproved() { "way.notice-open" } else { "way.notice" };
+        let notice = UiText::plain(wording).with("statement", self.describe_loss()?);
+        let (before, after) = self.language.catalog().format_around("key", &notice)?;
 
-        let before = before.replace("{{ statement }}", &statement);
         let key = Span {
             text: (self.key_of_action)("undo")?,
             style: Style { is_key_name: true, ..Style::default() },
