@@ -108,7 +108,7 @@ impl MessageCatalog {
     }
 
     /// A value without a filter.
-    fn format_value(&self, value: &Datum, arguments: &Arguments) -> String {
+    pub(super) fn format_value(&self, value: &Datum, arguments: &Arguments) -> String {
         match value {
             // A fixed word of the program is translated if the catalog has an entry for it.
             Datum::Keyword(word) => {

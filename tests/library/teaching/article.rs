@@ -4,7 +4,7 @@ use crate::common::sessions::session_after;
 use strum::VariantArray;
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
-use synod::model::Profile;
+use synod::model::{BugSource, Profile};
 use synod::session::Session;
 use synod::teaching::lesson::article::{self, Excerpt, excerpts};
 use synod::teaching::lesson::article::{StatementVerdict, statements};
@@ -50,7 +50,7 @@ fn excerpts_refer_to_existing_lines_and_reasons() {
         for (bug, reasons) in runs(excerpt.name) {
             let known = entry.profile.bugs().find(|known| known.name == bug);
             let known = known.unwrap_or_else(|| panic!("{}: {bug}", excerpt.name));
-            assert!(known.sources.iter().any(|source| source.contains("a published tutorial")), "{bug}");
+            assert!(known.sources.iter().any(|source| matches!(source, BugSource::Tutorial { .. })), "{bug}");
             for (reason, ran) in reasons.as_table().unwrap() {
                 let (name, key) = reason.split_once('.').unwrap_or((reason, "explanation"));
                 let is_bug = name == known.name && (key == "explanation" || known.texts.contains(&key));
