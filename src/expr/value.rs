@@ -211,9 +211,11 @@ impl From<Datum> for Value<'_> {
             Datum::Keyword(word) => Value::Keyword(word),
             Datum::Text(text) => Value::Text(text),
             Datum::Command(command) => Value::Text(command.text().clone()),
-            Datum::Nested(_) | Datum::Entry(_) | Datum::Proposal(_) | Datum::Range(..) => {
-                Value::Text(datum.to_string().into())
-            }
+            Datum::Nested(_)
+            | Datum::Entry(_)
+            | Datum::Proposal(_)
+            | Datum::Range(..)
+            | Datum::Transaction { .. } => Value::Text(datum.to_string().into()),
             Datum::Node(node) => Value::Keyword(node.name()),
             Datum::Ballot(ballot) => Value::Ballot(ballot),
             Datum::Entries(entries) => Value::Entries(entries),

@@ -102,7 +102,7 @@ impl MessageCatalog {
             (Filter::Whose, _) => self.with_conjunction(items().iter().map(|item| format!("{item}'s"))),
             (Filter::Object, _) => self.object_phrase(items(), arguments::find(arguments, "node")?),
             (Filter::Choices, Datum::List(values)) => self.choices_phrase(values),
-            (Filter::Transactions, Datum::List(states)) => self.transactions_phrase(states),
+            (Filter::Transactions, Datum::List(items)) => self.transactions_phrase(items),
 
             (Filter::Label | Filter::Command, Datum::Nothing) => self.get("phrase.no-op").into(),
             (Filter::Stored | Filter::Result, Datum::Nothing) => self.get("phrase.no-value").into(),

@@ -4,8 +4,8 @@
 
 use super::MessageCatalog;
 use crate::model::labels::{self, BALANCE_KEY, READ_PREFIX};
-use crate::model::{ABSENT_TEXT, Ballot, Datum, Entry, Log};
-use crate::util::text::{join, parse_number};
+use crate::model::{ABSENT_TEXT, Ballot, Datum, Entry, Log, UiText};
+use crate::util::text::join;
 
 /// The roles that take the definite article.
 const SOLE_ROLES: [&str; 3] = ["leader", "primary", "coordinator"];
@@ -44,13 +44,12 @@ impl MessageCatalog {
         }))
     }
 
-    /// The transactions of a node, which its facts list as `1:abort`.
-    pub(super) fn transactions_phrase(&self, states: &[Datum]) -> String {
-        self.with_conjunction(states.iter().filter_map(|state| {
-            let (number, state) = state.text()?.split_once(':')?;
-            let state = String::from(self.get(&format!("phrase.state-{state}")));
-            let arguments = [("number", parse_number(number).into()), ("state", state.into())];
-            Some(self.fill("phrase.transaction", &arguments))
+    /// The transactions of a node, each with its state.
+    pub(super) fn transactions_phrase(&self, transactions: &[Datum]) -> String {
+        self.with_conjunction(transactions.iter().filter_map(|transaction| {
+            let &Datum::Transaction { number, state } = transaction else { return None };
+            let state = UiText::plain(format!("phrase.state-{state}"));
+            Some(self.fill("phrase.transaction", &[("number", number.into()), ("state", state.into())]))
         }))
     }
 

@@ -142,9 +142,9 @@ fn holds(node: &NodeFacts, value: &Datum) -> bool {
     if let (Datum::Slots(records), Some(Datum::List(states))) = (value, node.field("transactions")) {
         let names = records.iter().map(|(number, record)| {
             let state = record.to_string().replace("inspect.no-commit-record", "abort");
-            Datum::from(format!("{number}:{}", state.trim_start_matches("phrase.state-")))
+            format!("{number}:{}", state.trim_start_matches("phrase.state-"))
         });
-        return names.eq(states);
+        return names.eq(states.iter().map(Datum::to_string));
     }
     node.profile.fields.iter().any(|field| field.is_on_disk() && node.read(field.whole()) == *value)
 }

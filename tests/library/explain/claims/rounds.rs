@@ -25,10 +25,13 @@ fn check_blocked(sim: &dyn Simulation, context: &str) -> usize {
             future.apply(&event, time).unwrap();
         }
 
-        let in_doubt = Datum::from(format!("{}:yes", argument(&round.title, "index")));
+        let in_doubt = format!("{}:yes", argument(&round.title, "index"));
         for node in blocked.iter() {
             let states = future.node(node).field("transactions").unwrap().items().unwrap();
-            assert!(states.contains(&in_doubt), "{context}: {node} was not blocked");
+            assert!(
+                states.iter().any(|state| state.to_string() == in_doubt),
+                "{context}: {node} was not blocked"
+            );
         }
         checked += 1;
     }

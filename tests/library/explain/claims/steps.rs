@@ -349,8 +349,8 @@ fn network_and_clients(claim: Claim<'_>, subject: &str) -> Option<bool> {
 fn replication(claim: Claim<'_>, rule: &str, part: &str) -> Option<bool> {
     let is_of_transaction = |message: &dyn AnyEnvelope| claim.agrees(message, "transaction", "transaction");
     let forgets_votes = claim.now().injected_bugs.iter().any(|bug| bug.name == "forget-yes");
-    let state = |node: &NodeFacts, state: &str| {
-        let wanted: Datum = format!("{}:{state}", claim.number("transaction")).into();
+    let state = |node: &NodeFacts, state| {
+        let wanted = Datum::Transaction { number: claim.number("transaction"), state };
         node.field("transactions").and_then(|all| all.items()).is_some_and(|all| all.contains(&wanted))
     };
 

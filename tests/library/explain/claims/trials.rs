@@ -80,7 +80,8 @@ impl Asked<'_> {
             }
             ("outcome", [_, number]) => {
                 let states = node.field("transactions").unwrap().items().unwrap();
-                let is_in = |state: &str| states.contains(&format!("{number}:{state}").into());
+                let is_in =
+                    |state: &str| states.iter().any(|it| it.to_string() == format!("{number}:{state}"));
                 (is_in("commit"), is_in("abort"))
             }
             other => panic!("no check for {other:?}"),

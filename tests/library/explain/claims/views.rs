@@ -213,8 +213,10 @@ fn transactions(run: &Run) -> Vec<Checked> {
     let check = |outcome: synod::model::PossibleOutcome| {
         let value = |name| outcome.arguments.iter().find(|(known, _)| *known == name).unwrap().1.clone();
         let those = |state: &str| {
-            let wanted = Datum::from(format!("{}:{state}", value("transaction")));
-            let has = |node: &_| get(facts, *node, "transactions").items().unwrap().contains(&wanted);
+            let wanted = format!("{}:{state}", value("transaction"));
+            let has = |node: &_| {
+                get(facts, *node, "transactions").items().unwrap().iter().any(|it| it.to_string() == wanted)
+            };
             facts.config.node_ids().filter(has).collect::<NodeSet>()
         };
         let (status, first) = (value("kind").to_string(), facts.nodes[0].id);

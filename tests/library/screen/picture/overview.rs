@@ -110,7 +110,8 @@ fn check_round(round: &TrackedRound, facts: &Facts) {
         }
         ("tracker.count-yes" | "tracker.count-finished", _) => {
             let in_doubt = those(&|it| {
-                it.field("transactions").unwrap().items().unwrap().contains(&format!("{index}:yes").into())
+                let states = it.field("transactions").unwrap().items().unwrap();
+                states.iter().any(|state| state.to_string() == format!("{index}:yes"))
             });
             assert!(if key.ends_with("yes") { have <= in_doubt } else { have + in_doubt <= needed });
         }

@@ -240,7 +240,7 @@ fn has_write(node: &NodeFacts, request: &Request) -> bool {
         None => field(node, "transactions")
             .items()
             .unwrap()
-            .contains(&format!("{}:commit", request.ticket.index).into()),
+            .contains(&Datum::Transaction { number: request.ticket.index, state: "commit" }),
     }
 }
 
