@@ -29,9 +29,12 @@ use std::collections::BTreeSet;
 mod net_change;
 
 const MAX_SENTENCES: usize = 3;
-/// The ways to summarize, by the part of a wording that each uses, and the amount of news that calls for it. Those that
-/// lose little are worth it to make room for the cause.
-const SUMMARIES: [(Option<&str>, usize); 3] = [(None, 2), (Some("general"), 2), (Some("summary"), 3)];
+/// The ways to summarize. Those that lose little are worth it to make room for the cause.
+const SUMMARIES: [Summary; 3] = [
+    Summary { part: None, min_news: 2 },
+    Summary { part: Some("general"), min_news: 2 },
+    Summary { part: Some("summary"), min_news: 3 },
+];
 /// The number of idle steps after which the search for the latest news ends.
 const MAX_IDLE_STEPS: usize = 20_000;
 
@@ -99,22 +102,25 @@ impl Explanation {
     /// The same, with the descriptions of those steps.
     pub fn with_descriptions(history: &History, count: usize) -> Option<(Explanation, Vec<StepDescription>)> {
         let timeline = Timeline::of(history);
-        let mut reader = StepDescriber::new(history);
-        let first = (timeline.current_step_number() + 1).saturating_sub(count as u64);
+        let last = timeline.current_step_number();
+        let first = (last + 1).saturating_sub(count as u64);
+        let moments = (first..=last).filter_map(|number| timeline.moment_id(number));
 
-        let moments =
-            (first..=timeline.current_step_number()).filter_map(|number| timeline.moment_id(number));
+        let mut reader = StepDescriber::new(history);
         let descriptions: Vec<StepDescription> =
             moments.filter_map(|moment| reader.describe(moment)).collect();
-        Some((Explanation::of(&descriptions, &reader.last_context()?), descriptions))
+
+        let explanation = Explanation::of(&descriptions, &reader.last_context()?);
+        Some((explanation, descriptions))
     }
 
     /// Explains consecutive steps, the last of which has led to this scene.
     pub fn of(descriptions: &[StepDescription], context: &StepContext<'_>) -> Explanation {
         let violation = first_violation(descriptions);
-        let mut statements = net_change(descriptions, context);
+        let statements = net_change(descriptions, context);
+
         // A summary would lose the cause of a violation.
-        statements = match violation {
+        let statements = match violation {
             None => make_room(merge_lookalikes(statements), descriptions),
             Some(_) => join_violator(statements, descriptions),
         };
@@ -131,31 +137,42 @@ impl Explanation {
 
     /// The whole text, followed by ever shorter versions for where space is short.
     pub fn ever_shorter_texts(&self, catalog: &MessageCatalog) -> Vec<String> {
-        let without = |omitted: Option<usize>| {
-            let kept = self.sentences.iter().enumerate().filter(|(index, _)| Some(*index) != omitted);
-            catalog.join_sentences(kept.map(|(_, sentence)| sentence.render(catalog)))
-        };
-        let outcomes =
-            self.sentences.get(self.main_sentence_index).into_iter().chain(&self.short_main_sentence);
+        let mut versions =
+            vec![self.text_without(None, catalog), self.text_without(self.droppable_sentence_index, catalog)];
 
-        let mut versions = vec![without(None), without(self.droppable_sentence_index)];
+        let main_sentence = self.sentences.get(self.main_sentence_index);
+        let outcomes = main_sentence.into_iter().chain(&self.short_main_sentence);
         versions.extend(outcomes.map(|outcome| outcome.render(catalog)));
+
         versions.dedup();
         versions
     }
+
+    /// The sentences as a paragraph, without the one at this index.
+    fn text_without(&self, omitted: Option<usize>, catalog: &MessageCatalog) -> String {
+        let kept = self.sentences.iter().enumerate().filter(|(index, _)| Some(*index) != omitted);
+        catalog.join_sentences(kept.map(|(_, sentence)| sentence.render(catalog)))
+    }
+}
+
+/// A way to [`summarize`] statements.
+struct Summary {
+    /// The part of a wording that replaces the outcome.
+    part: Option<&'static str>,
+    /// The amount of news that calls for it.
+    min_news: usize,
 }
 
 /// Summarizes statements for as long as there is too much news, the least important first.
 fn make_room(mut statements: Vec<Statement>, descriptions: &[StepDescription]) -> Vec<Statement> {
     let ranks: BTreeSet<Rank> = statements.iter().map(Statement::rank).collect();
-    for (part, too_much) in SUMMARIES {
+    for summary in SUMMARIES {
         for rank in &ranks {
-            if Selection::of(&statements, descriptions)
-                .is_none_or(|selection| selection.news.len() < too_much)
-            {
+            let news = Selection::of(&statements, descriptions).map_or(0, |selection| selection.news.len());
+            if news < summary.min_news {
                 break;
             }
-            statements = summarize(statements, part, *rank);
+            statements = summarize(statements, summary.part, *rank);
         }
     }
     statements
@@ -174,17 +191,15 @@ impl<'a> Selection<'a> {
     fn of(statements: &'a [Statement], descriptions: &[StepDescription]) -> Option<Selection<'a>> {
         let main_index = index_of_main(statements, descriptions)?;
         let main = &statements[main_index];
-        let earlier = statements[..main_index].iter().filter(|other| !is_implied(other, main));
 
-        let mut others: Vec<&Statement> = earlier.chain(&statements[main_index + 1..]).collect();
+        let earlier = statements[..main_index].iter().filter(|other| !is_implied(other, main));
+        let later = &statements[main_index + 1..];
+        let mut others: Vec<&Statement> = earlier.chain(later).collect();
         others.retain(|other| adds_to(other, main) || counts_against(other, main, descriptions));
         others.sort_by_key(|other| Reverse(other.rank()));
-        let is_news = |other: &&Statement| {
-            other.weight >= Weight::Change
-                || other.has_wording_of(main)
-                || counts_against(other, main, descriptions)
-        };
-        let (news, mut details): (Vec<_>, Vec<_>) = others.into_iter().partition(is_news);
+
+        let (news, mut details): (Vec<_>, Vec<_>) =
+            others.into_iter().partition(|other| is_news(other, main, descriptions));
 
         // Beside what the nodes did, lost messages matter only if they are most of the phase.
         let lost = descriptions.iter().filter(|description| description.step.drop_cause.is_some()).count();
@@ -195,52 +210,55 @@ impl<'a> Selection<'a> {
         Some(Selection { main, news: each_node_first(news, main), details })
     }
 
+    /// Chooses the sentences, the most important first, and then puts them into the order of events.
     fn explain(&self, violation: Option<TimedSentence>, descriptions: &[StepDescription]) -> Explanation {
         let main = self.main;
         let ends_with_violation = violation.is_some();
-        let consequence = main.consequence().map(|consequence| TimedSentence::of(consequence, main));
-        let (usual_consequence, specific_consequence) = match main.consequence {
-            Detail::Usual => (consequence.filter(|_| !main.is_caused_by_bug), None),
-            _ => (None, consequence),
-        };
 
         // When room is short, the cause gives way to the news, unless it explains a violation.
         let mut essential: Vec<TimedSentence> = self.news.iter().map(|news| brief(news)).collect();
-        essential.extend(specific_consequence);
+        essential.extend(specific_consequence(main));
         let is_crowded = !ends_with_violation && essential.len() >= MAX_SENTENCES - 1;
-        let cause = main.cause().filter(|_| !is_crowded);
+        let cause = if is_crowded { None } else { main.cause() };
         let has_cause = cause.is_some();
 
         // A reply to a client joins the outcome if it can, and then needs no sentence of its own.
         let mut outcome = main.outcome(if is_crowded { SentenceLength::Brief } else { SentenceLength::Full });
-        let mut replies =
-            replies_to_clients(descriptions, std::iter::once(main).chain(self.news.iter().copied()));
         if has_caused_reply(main, descriptions) && outcome.can_take_addition() {
             outcome.mention_reply();
-            replies = None;
+        } else {
+            let told = std::iter::once(main).chain(self.news.iter().copied());
+            essential.extend(replies_to_clients(descriptions, told));
         }
 
-        let opening = std::iter::once(outcome).chain(cause).map(|sentence| TimedSentence::of(sentence, main));
-        let mut chosen: Vec<TimedSentence> =
-            opening.chain(violation).chain(essential).chain(replies).collect();
+        let mut chosen = vec![TimedSentence::of(outcome, main)];
+        chosen.extend(cause.map(|cause| TimedSentence::of(cause, main)));
+        chosen.extend(violation);
+        chosen.extend(essential);
         self.add_details(&mut chosen);
-        chosen.extend(usual_consequence);
+        chosen.extend(usual_consequence(main));
         chosen.truncate(MAX_SENTENCES);
 
         // On a small screen too, the cause goes before any news.
         let is_last_needed = ends_with_violation || !self.news.is_empty();
         let dispensable = if has_cause && is_last_needed { 1 } else { MAX_SENTENCES - 1 };
+
         let order = chronological(&chosen);
-        let place_of = |index| order.iter().position(|other| *other == index);
+        let main_sentence_index = order.iter().position(|index| *index == 0).unwrap_or_default();
+        let droppable_sentence_index = match order.len() {
+            MAX_SENTENCES => order.iter().position(|index| *index == dispensable),
+            _ => None,
+        };
+
         Explanation {
             sentences: order.iter().map(|index| chosen[*index].sentence.clone()).collect(),
-            main_sentence_index: place_of(0).unwrap_or_default(),
+            main_sentence_index,
             #[cfg(feature = "screen")]
-            main_step: main.occurrences.first().map(|occurrence| occurrence.step),
+            main_step: main.steps().next(),
             #[cfg(feature = "screen")]
-            main_sentence_steps: main.occurrences.iter().map(|occurrence| occurrence.step).collect(),
+            main_sentence_steps: main.steps().collect(),
             short_main_sentence: Some(main.outcome(SentenceLength::Short)),
-            droppable_sentence_index: place_of(dispensable).filter(|_| order.len() == MAX_SENTENCES),
+            droppable_sentence_index,
             ends_with_violation,
             ..Explanation::default()
         }
@@ -261,14 +279,38 @@ fn brief(statement: &Statement) -> TimedSentence {
     TimedSentence::of(statement.outcome(SentenceLength::Brief), statement)
 }
 
+/// The consequence that a narrator has found for the case at hand.
+fn specific_consequence(main: &Statement) -> Option<TimedSentence> {
+    if matches!(main.consequence, Detail::Usual) {
+        return None;
+    }
+    Some(TimedSentence::of(main.consequence()?, main))
+}
+
+/// The consequence that the statement's wording always has, unless an injected bug has acted.
+fn usual_consequence(main: &Statement) -> Option<TimedSentence> {
+    if !matches!(main.consequence, Detail::Usual) || main.is_caused_by_bug {
+        return None;
+    }
+    Some(TimedSentence::of(main.consequence()?, main))
+}
+
 /// Moves news about nodes that are already named to the end, so that each node gets a sentence before any gets two.
 fn each_node_first<'a>(news: Vec<&'a Statement>, main: &Statement) -> Vec<&'a Statement> {
     let mut named = main.actors();
-    let (mut first, later): (Vec<_>, Vec<_>) = news.into_iter().partition(|statement| {
+    let mut first = Vec::new();
+    let mut later = Vec::new();
+
+    for statement in news {
         let adds_node = !statement.actors().without(named).is_empty();
+        if adds_node || statement.is_choice() {
+            first.push(statement)
+        } else {
+            later.push(statement)
+        }
         named = named.union(statement.actors());
-        adds_node || statement.is_choice()
-    });
+    }
+
     first.extend(later);
     first
 }
@@ -316,26 +358,31 @@ fn index_of_main(statements: &[Statement], descriptions: &[StepDescription]) -> 
 
 /// If a node has only ignored messages, the last of them leads. The trail may have left no place for an earlier one.
 fn index_of_last_ignored(first: &Statement, statements: &[Statement]) -> Option<usize> {
-    let is_alike = |other: &Statement| {
-        let is_ignored_message = other.rule.is_some() && other.weight == Weight::Ignored;
-        is_ignored_message && other.rank() == first.rank() && other.actors() == first.actors()
-    };
-    if !is_alike(first) {
+    if !is_ignored_message(first) {
         return None;
     }
 
-    let last_step =
-        |index: usize| statements[index].occurrences.iter().map(|occurrence| occurrence.step).max();
-    let alike = (0..statements.len()).filter(|index| is_alike(&statements[*index]));
-    alike.max_by_key(|index| (last_step(*index), Reverse(*index)))
+    let alike = statements.iter().enumerate().filter(|(_, other)| {
+        is_ignored_message(other) && other.rank() == first.rank() && other.actors() == first.actors()
+    });
+    let (index, _) = alike.max_by_key(|(index, other)| (other.steps().max(), Reverse(*index)))?;
+    Some(index)
+}
+
+/// Whether a statement says that a node has ignored a message.
+fn is_ignored_message(statement: &Statement) -> bool {
+    statement.rule.is_some() && statement.weight == Weight::Ignored
 }
 
 /// Whether an earlier statement is an ordinary part of the main one's own steps, such as the term that precedes a vote.
 fn is_implied(other: &Statement, main: &Statement) -> bool {
-    let is_main_step = |step| main.occurrences.iter().any(|occurrence| occurrence.step == step);
-    other.rule.is_some()
-        && other.weight <= Weight::Change
-        && other.occurrences.iter().all(|occurrence| is_main_step(occurrence.step))
+    let is_ordinary = other.rule.is_some() && other.weight <= Weight::Change;
+    is_ordinary && other.steps().all(|step| main.is_about_step(step))
+}
+
+/// Whether a statement belongs to the [news](Selection::news).
+fn is_news(other: &Statement, main: &Statement, descriptions: &[StepDescription]) -> bool {
+    other.weight >= Weight::Change || other.has_wording_of(main) || counts_against(other, main, descriptions)
 }
 
 /// Whether a statement that did not lead to the main one adds anything to it.
@@ -347,8 +394,8 @@ fn adds_to(other: &Statement, main: &Statement) -> bool {
     }
 
     // That a node ignored a message matters only if nothing else happened.
-    let is_ignored_message = other.rule.is_some() && other.rank().weight == Weight::Ignored;
-    !is_ignored_message || main.rank() == other.rank()
+    let makes_no_difference = other.rule.is_some() && other.rank().weight == Weight::Ignored;
+    !makes_no_difference || main.rank() == other.rank()
 }
 
 /// Whether a statement tells of a rejection among the replies that the main one counts. Even if the node ignores it, its
@@ -366,14 +413,18 @@ fn counts_against(other: &Statement, main: &Statement, descriptions: &[StepDescr
 
 /// Whether only one step replies to clients, and this statement is its main one and the reason for that.
 fn has_caused_reply(main: &Statement, descriptions: &[StepDescription]) -> bool {
-    let mut replying =
-        descriptions.iter().filter(|description| !description.acknowledged_commands.is_empty());
-    let (Some(only), None) = (replying.next(), replying.next()) else { return false };
-    only.has_reply_to(main)
-        && only
-            .main_statement()
-            .outcome(SentenceLength::Full)
-            .says_the_same(&main.outcome(SentenceLength::Full))
+    let [only] = replying_steps(descriptions)[..] else { return false };
+    if !only.has_reply_to(main) {
+        return false;
+    }
+
+    let outcome_of_step = only.main_statement().outcome(SentenceLength::Full);
+    outcome_of_step.says_the_same(&main.outcome(SentenceLength::Full))
+}
+
+/// The steps in which a node has replied to a client.
+fn replying_steps(descriptions: &[StepDescription]) -> Vec<&StepDescription> {
+    descriptions.iter().filter(|description| !description.acknowledged_commands.is_empty()).collect()
 }
 
 /// Names the nodes that replied to a client, if any did. `statements` are the others that will be told.
@@ -381,8 +432,7 @@ fn replies_to_clients<'a>(
     descriptions: &[StepDescription],
     statements: impl Iterator<Item = &'a Statement>,
 ) -> Option<TimedSentence> {
-    let replying: Vec<&StepDescription> =
-        descriptions.iter().filter(|description| !description.acknowledged_commands.is_empty()).collect();
+    let replying = replying_steps(descriptions);
     let nodes: NodeSet = replying.iter().filter_map(|description| description.step.node).collect();
 
     let text = match replying[..] {
@@ -399,17 +449,19 @@ fn replies_to_clients<'a>(
     };
     let sentence = Sentence::clause_of(text.with("node", nodes), Weight::Success);
 
-    // A reply is the last thing that a node does in its step. It also follows the whole of a series that has led to it.
+    // A reply is the last thing that a node does in its step.
     let mut occurrences: Vec<Occurrence> =
         replying.iter().map(|description| Occurrence::in_description(description, usize::MAX)).collect();
+
+    // It also follows the whole of a series that has led to it.
     let steps: BTreeSet<u64> = replying.iter().map(|description| description.step.number).collect();
-    let causes =
-        statements.filter(|statement| statement.occurrences.iter().any(|at| steps.contains(&at.step)));
+    let causes = statements.filter(|statement| statement.steps().any(|step| steps.contains(&step)));
     for occurrence in causes.flat_map(|statement| &statement.occurrences) {
         if occurrence.node.is_some_and(|node| nodes.contains(node)) {
             occurrences.push(Occurrence { statement_index: usize::MAX, ..*occurrence });
         }
     }
+
     // The first one at each node decides the order of the sentences.
     occurrences.sort_unstable_by_key(|occurrence| Reverse(*occurrence));
     Some(TimedSentence { sentence, occurrences, rank: Rank::of(Weight::Change, Impact::Change) })

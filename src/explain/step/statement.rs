@@ -386,6 +386,16 @@ impl Statement {
         sentence::nodes_in(self.optional("node"))
     }
 
+    /// The numbers of the steps in which it [happened](Self::occurrences).
+    pub(super) fn steps(&self) -> impl Iterator<Item = u64> {
+        self.occurrences.iter().map(|occurrence| occurrence.step)
+    }
+
+    /// Whether it happened in the step with this number.
+    pub(super) fn is_about_step(&self, number: u64) -> bool {
+        self.steps().any(|step| step == number)
+    }
+
     /// The node that acted, or the first of them.
     pub(super) fn node(&self) -> NodeId {
         self.nodes("node").iter().next().unwrap_or_default()

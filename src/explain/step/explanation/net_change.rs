@@ -8,17 +8,20 @@
 use crate::explain::step::order::Occurrence;
 use crate::explain::step::statement::Detail;
 use crate::explain::step::{
-    Narrator, Rank, SentenceLength, Statement, StepContext, StepDescription, Weight, acknowledges_heartbeat,
+    Narrator, Rank, Sentence, SentenceLength, Statement, StepContext, StepDescription, Weight,
+    acknowledges_heartbeat,
 };
-use crate::model::{Datum, Event};
+use crate::model::{Datum, Event, Rule};
 use crate::protocol::classify::is_acknowledgment;
+use crate::sim::Step;
 use crate::sim::history::timeline::Timeline;
 use std::collections::BTreeSet;
 
 /// The net change of consecutive steps, the last of which has led to this scene.
 pub(super) fn net_change(descriptions: &[StepDescription], context: &StepContext<'_>) -> Vec<Statement> {
     let narrator = Narrator::of(context.cluster_after.profile());
-    let mut statements = current_statements(&without_lost_heartbeat_replies(descriptions, context), narrator);
+    let relevant = without_lost_heartbeat_replies(descriptions, context);
+    let mut statements = current_statements(&relevant, narrator);
     (narrator.revise_outdated)(&mut statements, context);
 
     let series = into_series(statements, descriptions);
@@ -33,18 +36,21 @@ fn without_lost_heartbeat_replies<'a>(
     context: &StepContext<'_>,
 ) -> Vec<&'a StepDescription> {
     let timeline = Timeline::through(context.history, context.moment_before);
-    let answers_heartbeat = |description: &StepDescription| {
-        description.step.message.as_deref().is_some_and(|message| acknowledges_heartbeat(message, &timeline))
-    };
-    let answers_entries = |description: &StepDescription| {
-        description.step.message.as_deref().is_some_and(is_acknowledgment) && !answers_heartbeat(description)
-    };
+    let mut messages = descriptions.iter().filter_map(|description| description.step.message.as_deref());
+    let acknowledges_entries =
+        messages.any(|message| is_acknowledgment(message) && !acknowledges_heartbeat(message, &timeline));
 
     let mut kept = Vec::from_iter(descriptions);
-    if descriptions.iter().any(answers_entries) {
-        kept.retain(|description| description.step.drop_cause.is_none() || !answers_heartbeat(description));
+    if acknowledges_entries {
+        kept.retain(|description| !loses_heartbeat_reply(&description.step, &timeline));
     }
     kept
+}
+
+/// Whether the acknowledgment of a heartbeat is lost in a step.
+fn loses_heartbeat_reply(step: &Step, timeline: &Timeline<'_>) -> bool {
+    let Some(message) = step.message.as_deref() else { return false };
+    step.drop_cause.is_some() && acknowledges_heartbeat(message, timeline)
 }
 
 /// The statements of the steps in order, without the counts that a later one has made outdated.
@@ -96,9 +102,13 @@ fn is_count(statement: &Statement) -> bool {
 /// Whether a count has been overtaken by its node's next action on the same slot or transaction.
 fn is_outdated(count: &Statement, later: &Statement, narrator: &Narrator) -> bool {
     let positions = narrator.log_position_of(count).zip(narrator.log_position_of(later));
-    let is_about_other = positions.is_some_and(|(ours, theirs)| ours != theirs);
-    let is_bookkeeping = || later.weight == Weight::Bookkeeping && !is_count(later);
-    !is_about_other && count.actors() == later.actors() && !is_bookkeeping()
+    let is_about_other_position = positions.is_some_and(|(ours, theirs)| ours != theirs);
+    if is_about_other_position || count.actors() != later.actors() {
+        return false;
+    }
+
+    // Of all bookkeeping, only another count replaces it.
+    later.weight != Weight::Bookkeeping || is_count(later)
 }
 
 /// Groups the statements that belong to one series. A step that violates a guarantee keeps its own, with their causes.
@@ -119,9 +129,12 @@ fn into_series(statements: Vec<Statement>, descriptions: &[StepDescription]) -> 
 
 /// One statement for a series, unless that is about a single position.
 fn join_series(series: Vec<Statement>, narrator: &Narrator) -> Vec<Statement> {
+    if series.len() == 1 {
+        return series;
+    }
+
     // The last step that has had an effect gives the values. `max_by_key` returns the last among equals.
-    let latest = series.iter().max_by_key(|statement| statement.rank());
-    let Some(latest) = latest.filter(|_| series.len() > 1) else { return series };
+    let Some(latest) = series.iter().max_by_key(|statement| statement.rank()) else { return series };
     let mut joined = latest.for_series(&series);
 
     // A wording such as "appends up to index 3" needs no list, and the cause of the last step still fits it.
@@ -136,6 +149,7 @@ fn join_series(series: Vec<Statement>, narrator: &Narrator) -> Vec<Statement> {
     if positions.len() < 2 {
         return series;
     }
+
     joined.set("span", ranges(&positions)).omit_details();
     joined.occurrences = series.into_iter().flat_map(|statement| statement.occurrences).collect();
     vec![joined]
@@ -174,28 +188,40 @@ pub(super) fn join_violator(statements: Vec<Statement>, descriptions: &[StepDesc
     };
     let step = descriptions[position].step.number;
     let is_last = position + 1 == descriptions.len();
-    let is_of_step =
-        |statement: &Statement| statement.occurrences.iter().any(|occurrence| occurrence.step == step);
 
-    let named_cause = statements
-        .iter()
-        .filter(|statement| is_of_step(statement))
-        .find_map(|statement| Some((statement.rule?, statement.cause()?.naming_its_node()?)));
+    let mut of_step = statements.iter().filter(|statement| statement.is_about_step(step));
+    let named_cause = of_step.find_map(NamedCause::of);
 
     merge_by(statements, |earlier, later| {
-        let (violator, other) = if is_of_step(earlier) { (earlier, later) } else { (later, earlier) };
-        if !is_of_step(violator) {
+        let (violator, other) = if earlier.is_about_step(step) { (earlier, later) } else { (later, earlier) };
+        if !violator.is_about_step(step) {
             return None;
         }
 
-        let cause = named_cause.as_ref().filter(|(rule, _)| violator.rule == Some(rule));
-        if cause.is_none() && is_last {
-            return None;
-        }
+        let cause = match &named_cause {
+            Some(cause) if violator.rule == Some(cause.rule) => Detail::Other(cause.sentence.clone()),
+            _ if is_last => return None,
+            _ => Detail::Omitted,
+        };
+
         let mut merged = merged_without_cause(violator, other)?;
-        merged.cause = cause.map_or(Detail::Omitted, |(_, cause)| Detail::Other(cause.clone()));
+        merged.cause = cause;
         Some(merged)
     })
+}
+
+/// A cause that [names its node](Sentence::naming_its_node), with the rule that it explains.
+struct NamedCause {
+    rule: &'static Rule,
+    sentence: Sentence,
+}
+
+impl NamedCause {
+    fn of(statement: &Statement) -> Option<NamedCause> {
+        let rule = statement.rule?;
+        let sentence = statement.cause()?.naming_its_node()?;
+        Some(NamedCause { rule, sentence })
+    }
 }
 
 /// One statement for two that read the same apart from their nodes and causes.
@@ -210,14 +236,24 @@ fn merged_without_cause(one: &Statement, other: &Statement) -> Option<Statement>
 /// Merges statements of a rank with others that say the same, without their causes and with this part of their
 /// wording as the outcome.
 pub(super) fn summarize(statements: Vec<Statement>, part: Option<&str>, rank: Rank) -> Vec<Statement> {
-    let gives_way = |statement: &Statement| {
-        statement.rank() == rank
-            && part.map_or_else(|| statement.cause(), |part| statement.part(part)).is_some()
-    };
     merge_by(statements, |one, other| {
-        let is_worth_trying = gives_way(one) || gives_way(other);
-        is_worth_trying.then(|| one.in_general(part).merged_with(&other.in_general(part)))?
+        if !can_be_summarized(one, part, rank) && !can_be_summarized(other, part, rank) {
+            return None;
+        }
+        one.in_general(part).merged_with(&other.in_general(part))
     })
+}
+
+/// Whether a statement has this rank and this part. Without a part, it needs a cause to give up.
+fn can_be_summarized(statement: &Statement, part: Option<&str>, rank: Rank) -> bool {
+    if statement.rank() != rank {
+        return false;
+    }
+
+    match part {
+        Some(part) => statement.part(part).is_some(),
+        None => statement.cause().is_some(),
+    }
 }
 
 /// Merges each statement with the first earlier one that allows it.
@@ -226,11 +262,15 @@ fn merge_by(
     merged: impl Fn(&Statement, &Statement) -> Option<Statement>,
 ) -> Vec<Statement> {
     let mut result: Vec<Statement> = Vec::new();
-    for statement in statements {
-        match result.iter_mut().find_map(|earlier| Some((merged(earlier, &statement)?, earlier))) {
-            Some((both, earlier)) => *earlier = both,
-            None => result.push(statement),
+
+    'statements: for statement in statements {
+        for earlier in &mut result {
+            if let Some(both) = merged(earlier, &statement) {
+                *earlier = both;
+                continue 'statements;
+            }
         }
+        result.push(statement);
     }
     result
 }
