@@ -83,7 +83,7 @@ impl Inquiry<'_, '_> {
             Obstacle::Disconnected(node, other) => {
                 self.explain_outage(node, other).or_else(|| self.explain_outage(other, node))?
             }
-            Obstacle::AbandonedRequest(_, request) => self.explain_abandoned(request)?,
+            Obstacle::AbandonedRequest { request, .. } => self.explain_abandoned(request)?,
 
             // Messages.
             Obstacle::AwaitedVoters(missing) => self.explain_standings(&missing),

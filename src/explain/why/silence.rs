@@ -37,9 +37,9 @@ struct Leadership {
 #[derive(Clone, Copy, PartialEq)]
 enum Cause {
     ElectedLate,
-    Paused(u64),
-    Cut(u64),
-    Slow(u64),
+    Paused { step: u64 },
+    Cut { step: u64 },
+    Slow { step: u64 },
     Lost,
     Delayed,
     InFlight,
@@ -53,9 +53,9 @@ impl Cause {
     fn key(self) -> &'static str {
         match self {
             Cause::ElectedLate => "why.silence-late",
-            Cause::Paused(_) => "why.silence-pause",
-            Cause::Cut(_) => "why.silence-cut",
-            Cause::Slow(_) => "why.silence-slow",
+            Cause::Paused { .. } => "why.silence-pause",
+            Cause::Cut { .. } => "why.silence-cut",
+            Cause::Slow { .. } => "why.silence-slow",
             Cause::Lost => "why.silence-lost",
             Cause::Delayed => "why.silence-delayed",
             Cause::InFlight => "why.silence-in-flight",
@@ -67,7 +67,11 @@ impl Cause {
     }
 
     fn fault_step(self) -> Option<u64> {
-        if let Cause::Paused(step) | Cause::Cut(step) | Cause::Slow(step) = self { Some(step) } else { None }
+        if let Cause::Paused { step } | Cause::Cut { step } | Cause::Slow { step } = self {
+            Some(step)
+        } else {
+            None
+        }
     }
 }
 
@@ -269,7 +273,7 @@ impl CausalHistory<'_> {
         let mut paused_in = None;
         for number in leadership.began..=leadership.ended.unwrap_or(wait.fired) {
             if number > wait.started && self.time_of(number) > self.time_of(number - 1) {
-                pauses.extend(paused_in.map(|pause| (Cause::Paused(pause), number)));
+                pauses.extend(paused_in.map(|pause| (Cause::Paused { step: pause }, number)));
             }
             match self.timeline.moment(number).map(|moment| &moment.event) {
                 Some(Event::Pause(node)) if *node == leadership.leader => paused_in = Some(number),
@@ -323,7 +327,7 @@ impl CausalHistory<'_> {
                 (self.cut_before(wait.fired, leadership, wait), sent)
             } else if let Some((number, Event::SetLatency(_, Some(_)))) = self.last_event(sent, sets_latency)
             {
-                (Cause::Slow(number), sent)
+                (Cause::Slow { step: number }, sent)
             } else {
                 (Cause::InFlight, sent)
             });
@@ -332,9 +336,8 @@ impl CausalHistory<'_> {
     }
 
     fn cut_before(&mut self, step_number: u64, leadership: &Leadership, wait: &Wait) -> Cause {
-        Cause::Cut(
-            self.last_writer(StateLocation::Link(leadership.leader, wait.node), step_number).unwrap_or(0),
-        )
+        let link = StateLocation::Link(leadership.leader, wait.node);
+        Cause::Cut { step: self.last_writer(link, step_number).unwrap_or(0) }
     }
 
     /// The last such event before a step, with its number.

@@ -29,8 +29,15 @@ pub enum Subject {
     Message(MessageId),
     /// A field of a node, or a part of it.
     Field(NodeId, FieldPart),
-    /// A numeric field of a node having reached at least this value.
-    FieldAtLeast(NodeId, FieldPart, u64),
+    /// A numeric field of a node having reached at least some value.
+    FieldAtLeast {
+        /// The node.
+        node: NodeId,
+        /// The field.
+        part: FieldPart,
+        /// The value that it has reached.
+        minimum: u64,
+    },
     /// The violation of the guarantee with this id.
     Violation(&'static str),
     /// The answer to a client request.
@@ -131,7 +138,7 @@ impl Subject {
     ) -> Result<Subject, Diagnostic> {
         let is_numeric = matches!(past.cluster().node(node).read(field.whole()), Datum::Number(_));
         if is_numeric && let Some(value) = words.next() {
-            return Ok(Subject::FieldAtLeast(node, field.whole(), parse_index(value)?));
+            return Ok(Subject::FieldAtLeast { node, part: field.whole(), minimum: parse_index(value)? });
         }
         Ok(Subject::Field(node, field.whole()))
     }
@@ -160,7 +167,7 @@ impl Subject {
             Subject::Node(node) => Ok(inquiry.explain_node(node)),
             Subject::Message(id) => inquiry.explain_message(id),
             Subject::Field(node, part) => inquiry.explain_part(node, part),
-            Subject::FieldAtLeast(node, part, least) => inquiry.explain_reached(node, part, least),
+            Subject::FieldAtLeast { node, part, minimum } => inquiry.explain_reached(node, part, minimum),
             Subject::Violation(id) => inquiry.explain_violation(id),
             Subject::ClientReply { request: number } => inquiry.explain_answer(number),
             Subject::ChosenValues => Ok(inquiry.explain_chosen()),

@@ -88,7 +88,7 @@ pub(crate) fn check_within(history: &[Operation], initial: &Initial, budget: &mu
         Ok(Found::Order(order)) => {
             Verdict::Linearizable(order.into_iter().map(|index| index as usize).collect())
         }
-        Ok(Found::StuckAt(time)) => {
+        Ok(Found::Stuck { explained_until: time }) => {
             let failure = whole.shorten(reply_count, time, UNLIMITED, budget);
             Verdict::NotLinearizable(failure.into_prefix())
         }
@@ -113,7 +113,7 @@ fn check_each_key(input: &Input<'_>, budget: &mut Budget<'_>) -> Option<Verdict>
                     let new_points = linearization_points(&order, |index| history[index].start);
                     points.extend(new_points.map(|(time, operation)| Point { time, operation }));
                 }
-                Ok(Found::StuckAt(time)) => {
+                Ok(Found::Stuck { explained_until: time }) => {
                     let failure = part.shorten(reply_count, time, UNLIMITED, budget);
                     let other_parts = undecided.into_iter().chain(this_round);
                     let failure = earliest_failure(failure, other_parts, budget);
@@ -152,7 +152,7 @@ fn earliest_failure<'a>(
         let deadline = earliest.last_reply();
         let reply_count = part.replies.partition_point(|reply| *reply < deadline);
         match part.search(reply_count, SHORT_SEARCH, budget) {
-            Ok(Found::StuckAt(time)) => {
+            Ok(Found::Stuck { explained_until: time }) => {
                 let failure = part.shorten(reply_count, time, LONG_SEARCH, budget);
                 if failure.is_shortest {
                     earliest = failure;
@@ -178,7 +178,7 @@ enum Found {
     /// A valid order, as indexes into the history.
     Order(Vec<u64>),
     /// There is no valid order, but some order explains all replies before this time.
-    StuckAt(u64),
+    Stuck { explained_until: u64 },
 }
 
 /// A part of the history has no valid order up to its first `reply_count` replies.
@@ -342,7 +342,7 @@ impl<'a> Part<'a> {
         while passing_count + 1 < failing_count {
             let middle = (passing_count + step).min(passing_count.midpoint(failing_count));
             match self.search(middle, max_states, budget) {
-                Ok(Found::StuckAt(time)) => {
+                Ok(Found::Stuck { explained_until: time }) => {
                     passing_count = passing_count.max(self.replies_before(time));
                     failing_count = middle;
                 }
@@ -373,14 +373,14 @@ fn find_order<O: SequentialSpec>(
     if max_states > SHORT_SEARCH && calls.iter().any(|call| call.responded_at == NEVER_ANSWERED) {
         budget.states = LONG_SEARCH.saturating_add(call_count);
         if is_refuted(object, &start_states, calls, budget) == Ok(true) {
-            return Ok(Found::StuckAt(START_OF_TIME));
+            return Ok(Found::Stuck { explained_until: START_OF_TIME });
         }
     }
 
     budget.states = max_states.saturating_add(call_count);
     let outcome = find_linearization(object, &start_states, calls, budget)?;
     if outcome.final_states.is_empty() {
-        return Ok(Found::StuckAt(outcome.explained_until));
+        return Ok(Found::Stuck { explained_until: outcome.explained_until });
     }
     Ok(Found::Order(outcome.order))
 }

@@ -212,11 +212,11 @@ fn find_double_execution(requests: &[KeyRequest], clients: &Clients) -> Option<L
             ..write.clone()
         });
         if may_be_linearizable(&with_duplicate) {
-            return Some(LinearizabilityViolation::ExecutedTwice(
-                number,
-                first_ticket.index,
-                request.ticket.index,
-            ));
+            return Some(LinearizabilityViolation::ExecutedTwice {
+                request: number,
+                first_index: first_ticket.index,
+                second_index: request.ticket.index,
+            });
         }
     }
     None

@@ -22,9 +22,12 @@ impl MultiPaxos {
     /// Asks the node that has announced a slot for the holes before it.
     pub(super) fn ask_for_missed(&self, announcer: NodeId, slot: u64, out: &mut Out) {
         if !out.world.config.format.asks_only_for_missing_decisions() {
-            out.send(announcer, Message::RequestDecisions(self.last_applied));
+            out.send(announcer, Message::RequestDecisions { after: self.last_applied });
         } else if slot == self.last_decided() {
-            out.send(announcer, Message::RequestMissingDecisions(self.last_applied, self.unapplied_slots()));
+            out.send(
+                announcer,
+                Message::RequestMissingDecisions { after: self.last_applied, known: self.unapplied_slots() },
+            );
         }
     }
 

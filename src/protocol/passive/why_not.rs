@@ -63,7 +63,7 @@ fn why_not_pending(node: NodeId, write: u64, facts: &Facts) -> Vec<Obstacle> {
         .newest_first()
         .find(|(_, request)| request.node == node && request.ticket.index == write);
     if let Some((number, _)) = request {
-        obstacles.push(Obstacle::AbandonedRequest(node, number));
+        obstacles.push(Obstacle::AbandonedRequest { node, request: number });
     }
 
     obstacles.push(Obstacle::Text(about_write("why-not.not-pending", node, write)));

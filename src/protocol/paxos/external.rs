@@ -98,9 +98,9 @@ struct ExternalStep {
 enum RoundChange {
     Unchanged,
     /// The round on disk becomes at least this high.
-    Raised(u64),
+    RaisedTo(u64),
     /// The round is forgotten down to this one. Only a program that handles restarts can do that.
-    Lowered(u64),
+    LoweredTo(u64),
 }
 
 /// Reads the `disk` of a response. Unless the program handles restarts, synod persists the round for it.
@@ -162,9 +162,9 @@ impl ExternalStep {
         let highest_round = if round == old_round {
             RoundChange::Unchanged
         } else if round < old_round && external::handles_restart(answer) {
-            RoundChange::Lowered(round)
+            RoundChange::LoweredTo(round)
         } else {
-            RoundChange::Raised(round)
+            RoundChange::RaisedTo(round)
         };
 
         let sent = answer["sent"].as_array().into_iter().flatten();
@@ -246,8 +246,8 @@ impl ExternalStep {
     fn replace_state(&self, before: &Paxos, node: &mut Paxos, received: Option<&Message>) {
         let highest_round = match self.highest_round {
             RoundChange::Unchanged => before.disk.highest_round,
-            RoundChange::Raised(round) => before.disk.highest_round.max(round),
-            RoundChange::Lowered(round) => {
+            RoundChange::RaisedTo(round) => before.disk.highest_round.max(round),
+            RoundChange::LoweredTo(round) => {
                 node.seen_round = received.map_or(0, Message::highest_round);
                 round
             }

@@ -193,7 +193,7 @@ fn a_write_executed_twice_is_found_by_a_read() {
     ];
     assert_eq!(
         clients("raft", &[], &lines).1.violation,
-        Some(LinearizabilityViolation::ExecutedTwice(0, 1, 2))
+        Some(LinearizabilityViolation::ExecutedTwice { request: 0, first_index: 1, second_index: 2 })
     );
 }
 

@@ -269,7 +269,7 @@ fn shortfall_without_proposer(value: &Command, facts: &Facts) -> BallotObstacles
     if let Some((index, request)) =
         facts.clients.newest_first().find(|(_, request)| request.command == *value)
     {
-        count.push(Obstacle::AbandonedRequest(request.node, index));
+        count.push(Obstacle::AbandonedRequest { node: request.node, request: index });
     }
     BallotObstacles { progress: count, ..BallotObstacles::default() }
 }

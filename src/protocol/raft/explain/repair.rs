@@ -39,7 +39,7 @@ enum Phase {
     /// The follower has passed the check, but the leader does not know it.
     Copied,
     /// The leader knows that the logs match up to this index.
-    Confirmed(u64),
+    Confirmed { index: u64 },
 }
 
 /// A follower's last reply that reported a failed consistency check.
@@ -123,7 +123,7 @@ impl Repair {
             // matchIndex cannot tell, because it still has its old value if the follower has lost its disk.
             Phase::Copied
         } else if matched == leader.last_index() {
-            Phase::Confirmed(matched)
+            Phase::Confirmed { index: matched }
         } else if matched < failed_index {
             Phase::Copied
         } else {
@@ -138,7 +138,7 @@ impl Repair {
             Phase::Rejected => (0, UiText::plain("tracker.reject-at").with("index", self.failed_index)),
             Phase::BackedUp => (1, UiText::plain("tracker.back-up-to").with("index", self.next_index)),
             Phase::Copied => (2, UiText::plain("tracker.copy")),
-            Phase::Confirmed(index) => (3, UiText::plain("tracker.confirm-to").with("index", index)),
+            Phase::Confirmed { index } => (3, UiText::plain("tracker.confirm-to").with("index", index)),
         }
     }
 
@@ -146,7 +146,7 @@ impl Repair {
     pub(super) fn probed_index(&self) -> Option<u64> {
         match self.phase {
             Phase::Rejected | Phase::BackedUp => Some(self.failed_index.min(self.next_index)),
-            Phase::Copied | Phase::Confirmed(_) => None,
+            Phase::Copied | Phase::Confirmed { .. } => None,
         }
     }
 
@@ -184,7 +184,7 @@ impl Repair {
 /// reached.
 pub(super) fn rounds(repairs: &[Repair], leader: &Raft, facts: &Facts) -> Vec<TrackedRound> {
     let is_stuck = |repair: &Repair| {
-        !matches!(repair.phase, Phase::Confirmed(_))
+        !matches!(repair.phase, Phase::Confirmed { .. })
             && !facts.connected_to(leader.id).contains(repair.follower)
     };
     let groups = grouped(repairs.iter().map(|repair| ((repair.label(), is_stuck(repair)), repair.follower)));
