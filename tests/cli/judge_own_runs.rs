@@ -302,3 +302,14 @@ fn no_correct_run_is_convicted() {
     let played: BTreeSet<&str> = played.into_iter().flatten().collect();
     assert_eq!(played, BTreeSet::from(COMMANDS));
 }
+
+#[test]
+fn a_report_renames_nodes_but_not_a_value_that_looks_like_one() {
+    let script = ["timeout n1", "settle", "isolate n1", "write n1 x=n1", "timeout n2", "settle"];
+    let run = Run::scripted(&[("bug", "commit-at-once")], &script);
+    let (name, trace) = run.whole("run").remove(0);
+
+    let (_, report) = judged(&[(name, trace.replace("\"n2\"", "\"elm\"").replace("\"n1\"", "\"ash\""))], &[]);
+    let violation = report["broken"][0]["says"].as_str().unwrap();
+    assert!(violation.contains("x=n1") && violation.contains("elm"), "{violation}");
+}

@@ -17,16 +17,21 @@ use crate::conformance::AssumedOrder;
 use crate::explain::step::event;
 use crate::i18n::MessageCatalog;
 use crate::model::rule::SUSPECTED_VIOLATION;
-use crate::model::{Datum, Event, Reason, Risk, Violation};
+use crate::model::{Datum, Event, NodeNames, Reason, Risk};
 use crate::session::describe;
 use crate::sim::network::Envelope;
 
 mod json;
 
 impl Judgement {
+    /// The same texts, with the names that the trace uses. Unlike the lab, a report has room for any name.
+    fn with_recorded_names(&self, catalog: &MessageCatalog) -> MessageCatalog {
+        catalog.with_names(&NodeNames::own(&self.recording.node_names))
+    }
+
     /// The sentence of a reason, followed by the name of its rule and its section in the paper.
     fn describe_reason(&self, reason: &Reason, catalog: &MessageCatalog) -> String {
-        let text = self.recording.with_recorded_names(&catalog.reason(self.profile.name, reason));
+        let text = catalog.reason(self.profile.name, reason);
         format!("{text} [{}, {}]", reason.rule.name, reason.rule.citation)
     }
 
@@ -44,7 +49,7 @@ impl Judgement {
     /// Describes the event, without synod's message id, which does not appear in the trace.
     fn describe_event(&self, step: &IrregularStep, catalog: &MessageCatalog) -> String {
         let (Event::Deliver(id), Some((from, body))) = (&step.event, step.received.clone()) else {
-            return self.recording.with_recorded_names(&describe::event_sentence(&step.event, None, catalog));
+            return describe::event_sentence(&step.event, None, catalog);
         };
 
         // The sentence about a delivery needs a message of the simulator.
@@ -58,7 +63,7 @@ impl Judgement {
             body,
         };
         let text = event::without_message_id(event::text(&step.event, Some(&message), catalog));
-        self.recording.with_recorded_names(&catalog.format(&text))
+        catalog.format(&text)
     }
 
     /// The missing line that could explain a step.
@@ -70,27 +75,21 @@ impl Judgement {
         } else {
             key.as_deref().unwrap_or("judge.missing-change")
         };
-        self.recording.with_recorded_names(&catalog.fill(key, &[("node", step.culprit().into())]))
-    }
-
-    fn describe_violation(&self, violation: &Violation, catalog: &MessageCatalog) -> String {
-        self.recording.with_recorded_names(&describe::violation(violation, catalog))
+        catalog.fill(key, &[("node", step.culprit().into())])
     }
 
     /// What is wrong with an inconclusive step if no line is missing.
     fn suspicions(&self, step: &IrregularStep, catalog: &MessageCatalog) -> Vec<String> {
         match step.broken_rule() {
             Some(_) => self.describe_reasons(step, catalog),
-            None => {
-                step.violations.iter().map(|violation| self.describe_violation(violation, catalog)).collect()
-            }
+            None => step.violations.iter().map(|violation| describe::violation(violation, catalog)).collect(),
         }
     }
 
     fn describe_finding(&self, finding: &Finding, catalog: &MessageCatalog) -> String {
         let mut values = finding.message_values.clone();
         values.push(("since", Datum::from(self.location_of(finding.stuck_since_step))));
-        let text = self.recording.with_recorded_names(&catalog.fill(finding.key, &values));
+        let text = catalog.fill(finding.key, &values);
         format!("{text} [{}, {}]", finding.rule.name, finding.rule.citation)
     }
 
@@ -178,9 +177,10 @@ impl Judgement {
             Some(_) if step.culprit() == step.node => "judge.wrong",
             Some(_) => "judge.wrong-sender",
         };
-        let culprit = self.recording.node_names[step.culprit().index()].clone();
-        let heading = catalog
-            .fill(key, &[("event", self.describe_event(step, catalog).into()), ("node", culprit.into())]);
+        let heading = catalog.fill(
+            key,
+            &[("event", self.describe_event(step, catalog).into()), ("node", step.culprit().into())],
+        );
 
         // The first reason is the broken rule. The others say what synod's Raft would do, which is shown only once.
         let mut details = self.describe_reasons(step, catalog);
@@ -197,7 +197,7 @@ impl Judgement {
         let mut lines = vec![self.line_at(step.number, &heading)];
         lines.extend(details.iter().map(|detail| indented(detail)));
         for violation in &group.violations {
-            lines.push(self.line_at(violation.step, &self.describe_violation(violation, catalog)));
+            lines.push(self.line_at(violation.step, &describe::violation(violation, catalog)));
         }
         lines
     }
@@ -238,6 +238,7 @@ impl Judgement {
 
     /// The report. Its first line gives the verdict.
     pub fn report_lines(&self, catalog: &MessageCatalog) -> Vec<String> {
+        let catalog = &self.with_recorded_names(catalog);
         let mut lines = match self.plain_outcome() {
             _ if self.doubts.is_empty() => return self.plain_lines(catalog),
             VerdictKind::Inconclusive => self.plain_lines(catalog),

@@ -16,6 +16,7 @@ use crate::checkers::judge::problems::{Problem, Severity, WrongSteps};
 use crate::checkers::judge::verdict::{Judgement, VerdictKind};
 use crate::i18n::MessageCatalog;
 use crate::model::Violation;
+use crate::session::describe;
 use serde_json::{Value, json};
 
 impl Judgement {
@@ -44,8 +45,7 @@ impl Judgement {
         let step = &group.first;
         let mut texts = self.describe_reasons(step, catalog);
         if texts.is_empty() {
-            texts
-                .extend(group.violations.iter().map(|violation| self.describe_violation(violation, catalog)));
+            texts.extend(group.violations.iter().map(|violation| describe::violation(violation, catalog)));
         }
 
         let rule = step.broken_rule().map(|reason| reason.rule);
@@ -74,6 +74,7 @@ impl Judgement {
 
     /// The report as JSON.
     pub fn json(&self, catalog: &MessageCatalog) -> Value {
+        let catalog = &self.with_recorded_names(catalog);
         let mut wrong_steps = Vec::new();
         let mut findings = Vec::new();
         let mut violations = Vec::new();
@@ -120,7 +121,7 @@ impl Judgement {
     }
 
     fn violation_json(&self, violation: &Violation, catalog: &MessageCatalog) -> Value {
-        let text = self.recording.with_recorded_names(&catalog.format(&violation.text()));
+        let text = catalog.format(&violation.text());
         self.located(violation.step, json!({"guarantee": violation.guarantee, "says": text}))
     }
 
