@@ -80,7 +80,7 @@ fn catalog_label(message: &dyn AnyEnvelope, catalog: &MessageCatalog) -> Option<
 
     // The `-whole` form of a label has more fields. It is used unless it is written as a quotation.
     let whole_key = format!("{key}-whole");
-    let is_quotation = catalog.get(&whole_key).starts_with('“');
+    let is_quotation = catalog.has(&format!("{whole_key}-unquoted"));
     Some(catalog.fill(if is_quotation { &key } else { &whole_key }, &values))
 }
 

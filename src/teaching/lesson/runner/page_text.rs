@@ -8,7 +8,7 @@
 //! ([`Page::Answer`]). [`Page::Exam`] and [`Page::End`] close the lesson.
 
 use super::{Page, Runner};
-use crate::model::Facts;
+use crate::model::{Facts, UiText};
 use crate::teaching::lesson::format::{Prose, TaskKind, Translated};
 use crate::teaching::lesson::markup::{Block, Span, paragraph};
 use crate::teaching::lesson::sheet::TextRole;
@@ -317,9 +317,10 @@ impl Runner {
     }
 
     /// Quotes an option inside the catalog message with this key.
-    fn quote_option(&self, key: &str, option: usize) -> Option<Vec<Block>> {
+    fn quote_option(&self, key: &'static str, option: usize) -> Option<Vec<Block>> {
         let mut blocks = self.fill(&self.task().options[option].text, self.initial_facts());
-        let (mut before, mut after) = self.language.catalog().get(key).split_once("{{ words }}")?;
+        let (before, after) = self.language.catalog().format_around("words", &UiText::plain(key))?;
+        let (mut before, mut after) = (before.as_str(), after.as_str());
 
         if is_one_quotation(&unstyled(&blocks)) {
             // A quotation needs no second pair of marks.

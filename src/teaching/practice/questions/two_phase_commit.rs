@@ -214,10 +214,11 @@ impl TransactionState {
 
 /// The state of the message's transaction at this node, if it has a record of it.
 fn transaction_state(view: &NodeView<'_>) -> Option<TransactionState> {
-    // Each record has the form `3:commit`.
-    let prefix = format!("{}:", view.message_number("transaction"));
+    let wanted = view.message_number("transaction");
     for record in view.own_field(&fields::TRANSACTIONS).items()? {
-        if let Some(state) = record.to_string().strip_prefix(&prefix) {
+        if let Datum::Transaction { number, state } = record
+            && number == wanted
+        {
             return TransactionState::parse(state);
         }
     }
