@@ -71,18 +71,20 @@ pub(crate) fn parse(text: &str, overrides: &Overrides) -> Result<ClientHistory, 
         text
     };
 
+    let result = read(text, overrides);
+
     // Below a header in a comment, the first cells of a table may look like another format.
-    let has_header = || typed::header_in_comment(text, overrides).is_some();
-    let lacks_columns = |it: &ParseError| it.ignored_columns.is_none() || !it.missing_roles.is_empty();
-    match read(text, overrides) {
-        Err(error) if lacks_columns(&error) && has_header() => typed::read(text, overrides),
-        result => result,
+    let lacks_columns = result.as_ref().is_err_and(ParseError::lacks_columns);
+    if lacks_columns && typed::header_in_comment(text, overrides).is_some() {
+        return typed::read(text, overrides);
     }
+    result
 }
 
 fn read(text: &str, overrides: &Overrides) -> Result<ClientHistory, ParseError> {
     if edn::begins_with_json(text) {
-        return json::read(&edn::from_json(&without_lines(text, edn::is_json_comment)), overrides);
+        let uncommented = without_lines(text, edn::is_json_comment);
+        return json::read(&edn::from_json(&uncommented), overrides);
     }
 
     let locate = |problem| ParseError::new(text, problem);
@@ -104,14 +106,18 @@ fn read(text: &str, overrides: &Overrides) -> Result<ClientHistory, ParseError> 
     }
 
     // A table or a drawing may begin with titles, so only reading it shows whether it is one.
-    match typed::read(text, overrides) {
-        Err(_) if text.lines().any(jepsen::is_log_line) => {
-            Err(locate(Problem { message_key: "linearizable.empty-log", source: &text[..0] }))
-        }
-        Err(_) if name_value::is_log(text) => name_value::read(text, overrides),
-        Err(error) => Err(text_before_json(text).map_or(error, locate)),
-        history => history,
+    let error = match typed::read(text, overrides) {
+        Ok(history) => return Ok(history),
+        Err(error) => error,
+    };
+
+    if text.lines().any(jepsen::is_log_line) {
+        return Err(locate(Problem { message_key: "linearizable.empty-log", source: &text[..0] }));
     }
+    if name_value::is_log(text) {
+        return name_value::read(text, overrides);
+    }
+    Err(text_before_json(text).map_or(error, locate))
 }
 
 /// Empties some lines, so that the others keep their numbers.
@@ -121,30 +127,37 @@ fn without_lines(text: &str, is_removed: impl Fn(&str) -> bool) -> String {
 
 /// The error for a text that is mostly JSON objects or Python dictionaries, but begins with something else.
 fn text_before_json(text: &str) -> Option<Problem<'_>> {
-    let lines = || text.lines().filter(|line| !edn::is_json_comment(line));
-    let is_most = |count: usize| 2 * count >= lines().count();
+    let lines: Vec<&str> = text.lines().filter(|line| !edn::is_json_comment(line)).collect();
+    let first_line = *lines.first()?;
+    let half = lines.len().div_ceil(2);
 
-    let mut dictionaries = lines().filter(|line| edn::begins_with_python_dict(line));
-    if is_most(dictionaries.clone().count()) {
-        return Some(Problem { message_key: "linearizable.python-dict", source: dictionaries.next()? });
+    let dictionaries: Vec<&str> =
+        lines.iter().copied().filter(|line| edn::begins_with_python_dict(line)).collect();
+    if dictionaries.len() >= half {
+        return Some(Problem { message_key: "linearizable.python-dict", source: dictionaries[0] });
     }
 
-    let objects = lines().filter(|line| edn::begins_with_json(line)).count();
-    let problem = Problem { message_key: "linearizable.not-an-object", source: lines().next()? };
-    is_most(objects).then_some(problem)
+    let object_count = lines.iter().filter(|line| edn::begins_with_json(line)).count();
+    if object_count >= half {
+        return Some(Problem { message_key: "linearizable.not-an-object", source: first_line });
+    }
+    None
 }
 
 /// Reads initial values, such as `0` or `x=0,y=1`.
 pub(crate) fn initial_values(text: &str) -> Option<Vec<InitialValue>> {
     // A shell has already removed the quotes, so a single value may contain spaces and signs.
     let sides: Vec<&str> = text.split(['=', '＝']).map(str::trim).collect();
-    match sides[..] {
-        [value] => Some(vec![InitialValue { key: None, value: words::value_of(value) }]),
-        _ if words::is_quoted(text) => Some(vec![InitialValue { key: None, value: words::value_of(text) }]),
-        ["", _] | [_, ""] => None,
-        [key, value] => {
-            Some(vec![InitialValue { key: Some(words::text_of(key)), value: words::value_of(value) }])
-        }
-        _ => typed::initial_pairs(text).ok(),
+    if let [value] = sides[..] {
+        return Some(vec![InitialValue { key: None, value: words::value_of(value) }]);
     }
+    if words::is_quoted(text) {
+        return Some(vec![InitialValue { key: None, value: words::value_of(text) }]);
+    }
+
+    let [key, value] = sides[..] else { return typed::initial_pairs(text).ok() };
+    if key.is_empty() || value.is_empty() {
+        return None;
+    }
+    Some(vec![InitialValue { key: Some(words::text_of(key)), value: words::value_of(value) }])
 }

@@ -86,6 +86,11 @@ impl CellRole {
         matches!(self, CellRole::Status | CellRole::SuccessFlag | CellRole::Error)
     }
 
+    /// Whether the column may hold the value of a write.
+    pub(super) fn can_be_written(self) -> bool {
+        matches!(self, CellRole::Value | CellRole::WrittenValue)
+    }
+
     /// Whether the column holds a key, a value or a result.
     pub(super) fn is_argument(self) -> bool {
         self >= CellRole::Key

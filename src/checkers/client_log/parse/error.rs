@@ -41,6 +41,11 @@ impl ParseError {
         }
     }
 
+    /// Whether the text was not read as a log with all required columns.
+    pub(super) fn lacks_columns(&self) -> bool {
+        self.ignored_columns.is_none() || !self.missing_roles.is_empty()
+    }
+
     /// An error in a log with named columns. Advice on the typed notation would not help there.
     pub(super) fn in_log(text: &str, problem: Problem<'_>, layout: &Layout) -> ParseError {
         let key = match problem.message_key {

@@ -7,7 +7,7 @@ use super::edn::{self, Forms};
 use super::error::ParseError;
 use super::fields::{self, Field};
 use super::harmless::has_harmless_name;
-use super::history::ClientHistory;
+use super::history::{ClientHistory, ReadingNotes};
 use super::input::{Parsed, Problem};
 use super::jepsen;
 use super::layout::{self, Envelope, Layout};
@@ -28,6 +28,11 @@ impl Field<'_> {
     /// One of its members, under a name such as `input.key`.
     fn nest<'a>(&self, member: &Field<'a>) -> Field<'a> {
         Field { name: format!("{}.{}", self.name, member.name).into(), raw_value: member.raw_value }
+    }
+
+    /// Whether one of its members has a role under its [nested](Field::nest) name.
+    fn gives_role_to(&self, member: &Field<'_>, overrides: &Overrides) -> bool {
+        layout::role(&self.nest(member).name, overrides).is_some()
     }
 
     fn may_be_envelope(&self, overrides: &Overrides) -> bool {
@@ -74,9 +79,12 @@ fn initial_values(form: &str, list: &str, history: &ClientHistory) -> Option<Vec
     if !fields.is_empty() && !fields.iter().any(|field| keys.contains(&*field.name)) {
         return None;
     }
-    let for_key =
-        |field: Field<'_>| InitialValue { value: value_text(field.raw_value), key: Some(field.name.into()) };
-    Some(fields.into_iter().map(for_key).collect())
+
+    let mut values = Vec::new();
+    for Field { name, raw_value } in fields {
+        values.push(InitialValue { key: Some(name.into()), value: value_text(raw_value) });
+    }
+    Some(values)
 }
 
 /// Reads the objects in `list`, which is a part of `text`.
@@ -84,7 +92,7 @@ fn read_list<'a>(text: &'a str, list: &'a str, overrides: &Overrides) -> Result<
     let locate = |problem| ParseError::new(text, problem);
     if first_layout(list, overrides).is_none_or(|layout| is_from_jepsen(&layout)) {
         let mut history = jepsen::read_edn(text, list).map_err(locate)?;
-        note_ignored_fields(list, overrides, &mut history);
+        note_ignored_fields(list, overrides, &mut history.notes);
         return Ok(history);
     }
 
@@ -102,19 +110,27 @@ struct Wrapper<'a> {
 impl<'a> Wrapper<'a> {
     fn of(text: &'a str, overrides: &Overrides) -> Option<Wrapper<'a>> {
         let mut fields = read_fields(text.trim()).ok()?;
-        let only_array_with = |role: CellRole| {
-            let has_role = |form: &str| {
-                form.starts_with('[') && first_layout(form, overrides).is_some_and(|layout| layout.has(role))
-            };
-            let positions: Vec<usize> =
-                (0..fields.len()).filter(|at| has_role(fields[*at].raw_value)).collect();
-            if let [position] = positions[..] { Some(position) } else { None }
-        };
 
         // Without clients, the array is still the place where they are missing.
-        let position = only_array_with(CellRole::Client).or_else(|| only_array_with(CellRole::Start))?;
-        Some(Wrapper { list: fields.remove(position).raw_value, others: fields })
+        let position = only_array_with(CellRole::Client, &fields, overrides)
+            .or_else(|| only_array_with(CellRole::Start, &fields, overrides))?;
+
+        let list = fields.remove(position).raw_value;
+        Some(Wrapper { list, others: fields })
     }
+}
+
+/// The position of the field that is an array of objects with a role. `None` unless there is exactly one.
+fn only_array_with(role: CellRole, fields: &[Field<'_>], overrides: &Overrides) -> Option<usize> {
+    let mut positions = Vec::new();
+    for (position, field) in fields.iter().enumerate() {
+        let is_array = field.raw_value.starts_with('[');
+        if is_array && first_layout(field.raw_value, overrides).is_some_and(|layout| layout.has(role)) {
+            positions.push(position);
+        }
+    }
+
+    if let [position] = positions[..] { Some(position) } else { None }
 }
 
 /// The outer fields of the first object in a list.
@@ -125,22 +141,24 @@ fn first_layout(list: &str, overrides: &Overrides) -> Option<Layout> {
 }
 
 fn is_from_jepsen(layout: &Layout) -> bool {
-    let has_field = |name: &str| layout.columns.iter().any(|(heading, _)| heading == name);
+    let names: Vec<&str> = layout.columns.iter().map(|(heading, _)| heading.as_str()).collect();
+    let describes_event = names.contains(&"type") && names.contains(&"f");
+    if !describes_event || layout.has(CellRole::Start) || layout.counts_from_end() {
+        return false;
+    }
+    if names.contains(&"process") {
+        return true;
+    }
 
     // With `client` in place of `process`, any other field could be a time, which would take precedence over the order.
-    let is_harmless = |(heading, role): &(String, Option<CellRole>)| {
+    let has_no_other_field = layout.columns.iter().all(|(heading, role)| {
         JEPSEN_FIELDS.contains(&heading.as_str()) || heading == "index" || *role == Some(CellRole::Ignored)
-    };
-    let has_only_events = has_field("client") && layout.columns.iter().all(is_harmless);
-    (has_field("process") || has_only_events)
-        && has_field("type")
-        && has_field("f")
-        && !layout.has(CellRole::Start)
-        && !layout.counts_from_end()
+    });
+    names.contains(&"client") && has_no_other_field
 }
 
 /// Notes the fields of Jepsen's events that the user has given the role `ignore`, and that are indeed not read.
-fn note_ignored_fields(list: &str, overrides: &Overrides, history: &mut ClientHistory) {
+fn note_ignored_fields(list: &str, overrides: &Overrides, notes: &mut ReadingNotes) {
     if overrides.headings().next().is_none() {
         return;
     }
@@ -149,12 +167,10 @@ fn note_ignored_fields(list: &str, overrides: &Overrides, history: &mut ClientHi
     for Field { name, .. } in objects.into_iter().flat_map(read_fields).flatten() {
         let is_ignored =
             overrides.role_of(&name) == Some(CellRole::Ignored) && !JEPSEN_FIELDS.contains(&&*name);
-        if is_ignored && history.notes.ignored_columns.insert(name.to_string()) {
-            history
-                .notes
-                .assumptions
-                .retain(|assumption| *assumption != Assumption::IgnoredField(name.to_string()));
-            history.notes.columns.push((name.into(), Some(CellRole::Ignored)));
+        if is_ignored && notes.ignored_columns.insert(name.to_string()) {
+            let settled = Assumption::IgnoredField(name.to_string());
+            notes.assumptions.retain(|assumption| *assumption != settled);
+            notes.columns.push((name.into(), Some(CellRole::Ignored)));
         }
     }
 }
@@ -182,10 +198,10 @@ fn read_fields(object: &str) -> Parsed<'_, Vec<Field<'_>>> {
 /// The fields of an object, or the elements of an array under their indexes.
 fn read_members(form: &str) -> Parsed<'_, Vec<Field<'_>>> {
     let Some(elements) = edn::elements(form) else { return read_fields(form) };
-    Ok(elements
-        .enumerate()
-        .map(|(index, form)| Field { name: index.to_string().into(), raw_value: form })
-        .collect())
+
+    let members =
+        elements.enumerate().map(|(index, raw_value)| Field { name: index.to_string().into(), raw_value });
+    Ok(members.collect())
 }
 
 /// A value as the text that is compared, or `None` for `null`.
@@ -196,18 +212,22 @@ fn value_text(form: &str) -> Option<String> {
 
 /// A form as JSON, with the fields of each object sorted by name.
 fn sorted_json(form: &str, depth: usize) -> String {
-    let mut members = match read_members(form) {
-        Ok(members) if depth < MAX_DEPTH => members,
-        _ if form == "nil" => return "null".into(),
-        _ => return form.into(),
-    };
-    let json = |member: &Field<'_>| sorted_json(member.raw_value, depth + 1);
+    if form == "nil" {
+        return "null".into();
+    }
+    if depth >= MAX_DEPTH {
+        return form.into();
+    }
+    let Ok(mut members) = read_members(form) else { return form.into() };
+
     if form.starts_with('[') {
-        return format!("[{}]", join(members.iter().map(json), ","));
+        let elements = members.iter().map(|element| sorted_json(element.raw_value, depth + 1));
+        return format!("[{}]", join(elements, ","));
     }
 
     members.sort_by(|left, right| left.name.cmp(&right.name));
-    let fields = members.iter().map(|member| format!("{:?}:{}", member.name, json(member)));
+    let fields =
+        members.iter().map(|field| format!("{:?}:{}", field.name, sorted_json(field.raw_value, depth + 1)));
     format!("{{{}}}", join(fields, ","))
 }
 
@@ -231,16 +251,14 @@ impl StoredObjects {
 
     fn add(&mut self, field: &Field<'_>, overrides: &Overrides) {
         let Ok(members) = read_fields(field.raw_value) else { return };
-        let has_role = |member| layout::role(&field.nest(member).name, overrides).is_some();
+        let is_envelope = field.may_be_envelope(overrides)
+            && (members.is_empty() || members.iter().any(|member| field.gives_role_to(member, overrides)));
 
-        if field.may_be_envelope(overrides) && (members.is_empty() || members.iter().any(has_role)) {
+        if is_envelope {
             for member in &members {
                 self.add(&field.nest(member), overrides);
             }
-        } else if matches!(
-            layout::role(&field.name, overrides),
-            Some(CellRole::Value | CellRole::WrittenValue)
-        ) {
+        } else if layout::role(&field.name, overrides).is_some_and(CellRole::can_be_written) {
             self.values.extend(value_text(field.raw_value));
             self.member_names.extend(members.iter().map(|member| member.name.to_string()));
         }
@@ -255,13 +273,16 @@ impl StoredObjects {
         if self.values.is_empty() {
             return false;
         }
+        if self.contains(field) {
+            return true;
+        }
 
-        let shows_envelope = |member: &Field<'_>| {
-            let has_role = layout::role(&field.nest(member).name, overrides).is_some();
-            self.contains(member) || (has_role && !self.member_names.contains(&*member.name))
-        };
         let members = read_fields(field.raw_value).unwrap_or_default();
-        self.contains(field) || !(members.is_empty() || members.iter().any(shows_envelope))
+        let wraps_value = members.iter().any(|member| self.contains(member));
+        let has_envelope_field = members.iter().any(|member| {
+            field.gives_role_to(member, overrides) && !self.member_names.contains(&*member.name)
+        });
+        !members.is_empty() && !wraps_value && !has_envelope_field
     }
 }
 
@@ -279,26 +300,29 @@ fn flat_fields<'a>(
 
     let mut fields = Vec::new();
     while let Some(field) = pending.pop() {
-        if !field.raw_value.starts_with(['{', '[']) || !is_opened(&field, stored, overrides) {
+        if field.raw_value.starts_with(['{', '[']) && is_opened(&field, stored, overrides) {
+            let members = read_members(field.raw_value)?;
+            pending.extend(members.iter().rev().map(|member| field.nest(member)));
+        } else {
             fields.push(field);
-            continue;
         }
-        pending.extend(read_members(field.raw_value)?.iter().rev().map(|member| field.nest(member)));
     }
     Ok(fields)
 }
 
+/// Whether the members of a field take its place, because it is an [`Envelope`] or the user has named one of them.
 fn is_opened(field: &Field<'_>, stored: &StoredObjects, overrides: &Overrides) -> bool {
     let is_envelope = field.raw_value.starts_with('{')
         && field.may_be_envelope(overrides)
         && !stored.is_value(field, overrides);
+
     let mut paths = overrides.headings().filter_map(|heading| heading.strip_prefix(&*field.name));
     is_envelope || paths.any(|rest| rest.starts_with('.'))
 }
 
 /// A JSON value as it would be typed into a cell. `null` is an empty cell, except that it can be written.
 fn to_cell(form: &str, column: Option<CellRole>) -> Argument<'_> {
-    let can_be_written = matches!(column, Some(CellRole::Value | CellRole::WrittenValue));
+    let can_be_written = column.is_some_and(CellRole::can_be_written);
     let Some(text) = value_text(form) else {
         return Argument { source: &form[..0], text: if can_be_written { "nil" } else { "" }.into() };
     };
