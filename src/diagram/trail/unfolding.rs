@@ -1,7 +1,8 @@
 //! Gives the futile attempts that a [trail](super) only counts their rows back, if a picture has room to spare.
 
 use super::Trail;
-use super::shown::{PartialRow, TrailContext, TrailRow};
+use super::selection::PartialRow;
+use super::shown::{TrailContext, TrailRow};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
