@@ -190,7 +190,7 @@ fn a_full_disk_keeps_the_last_run_and_saving_resumes_when_there_is_room() {
     };
     let last = || {
         let settings = synod::storage::settings::Settings::read(Some(folder.clone()));
-        synod::storage::journal::resume(&settings).unwrap().facts().down().to_string()
+        synod::storage::journal::reopen_last(&settings).unwrap().session.facts().down().to_string()
     };
     let mut lab = pty::Terminal::lab(state.path(), &["raft"]);
     lab.get("2k", "n2 crashes");

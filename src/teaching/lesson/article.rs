@@ -204,11 +204,6 @@ impl StatementVerdict {
     pub fn name(self) -> &'static str {
         self.into()
     }
-
-    /// The number of statements with this verdict.
-    pub fn statement_count(self) -> usize {
-        statements().iter().filter(|statement| statement.verdict == self).count()
-    }
 }
 
 /// A statement made by the tutorial, with a verdict.

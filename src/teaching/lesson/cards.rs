@@ -125,11 +125,6 @@ impl LessonCard {
         summary
     }
 
-    /// Whether a task or another part has this id.
-    pub fn has_part(&self, id: &str) -> bool {
-        std::str::from_utf8(self.file).is_ok_and(|text| text.contains(&format!("\nid = \"{id}\"\n")))
-    }
-
     /// The lines of each `[[task]]` that stand before the first of its own tables.
     fn task_heads(&self) -> impl Iterator<Item = &'static str> {
         let tasks = std::str::from_utf8(self.file).unwrap_or_default().split("\n[[task]]\n").skip(1);

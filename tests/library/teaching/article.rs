@@ -132,7 +132,8 @@ fn steps_are_marked_as_they_are_taken() {
 #[test]
 fn each_statement_is_reported_in_every_language_with_its_source_and_a_lesson_that_is_there() {
     assert_eq!(statements().len(), 41);
-    let counts: Vec<_> = StatementVerdict::VARIANTS.iter().map(|verdict| verdict.statement_count()).collect();
+    let count = |verdict| statements().iter().filter(|statement| statement.verdict == verdict).count();
+    let counts: Vec<_> = StatementVerdict::VARIANTS.iter().copied().map(count).collect();
     assert_eq!(counts, [16, 12, 10, 3]);
     for statement in statements() {
         for language in Language::all().take(2) {

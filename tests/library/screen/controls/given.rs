@@ -142,7 +142,7 @@ fn assert_resumes(script: &str, lines: &[&str]) -> Session {
         |session: &Session| (session.run_name(), session.history().len(), session.cluster().fingerprint());
     let expected = state(lab(&app).run.session());
     drop(app);
-    let (resumed, warning) = journal::reopen(&settings()).unwrap();
+    let journal::ReopenedRun { session: resumed, warning, .. } = journal::reopen_last(&settings()).unwrap();
     assert_eq!((state(&resumed), warning), (expected, None), "{lines:?}");
     resumed
 }
@@ -186,7 +186,8 @@ fn the_journals_of_0_16_resume_in_the_state_that_it_reached() {
     for path in journals {
         let folder = tempfile::tempdir().unwrap();
         std::fs::copy(&path, folder.path().join("lab-1.synod")).unwrap();
-        let (resumed, warning) = journal::reopen(&Settings::read(Some(folder.path().into()))).unwrap();
+        let journal::ReopenedRun { session: resumed, warning, .. } =
+            journal::reopen_last(&Settings::read(Some(folder.path().into()))).unwrap();
 
         let saved = std::fs::read_to_string(path.with_extension("synod")).unwrap();
         assert_eq!((resumed.script(), warning), (saved.clone(), None), "{path:?}");

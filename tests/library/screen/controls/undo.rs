@@ -131,7 +131,8 @@ fn random_keys_are_undone_one_by_one_and_the_saved_run_and_the_journal_replay() 
             assert_eq!(state(&saved), expected, "{context:?}");
 
             drop(app);
-            let (resumed, warning) = journal::reopen(&settings()).unwrap();
+            let journal::ReopenedRun { session: resumed, warning, .. } =
+                journal::reopen_last(&settings()).unwrap();
             assert_eq!((state(&resumed), warning), (expected, None), "{context:?}");
         }
     }

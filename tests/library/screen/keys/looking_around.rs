@@ -53,7 +53,7 @@ impl Program {
     /// Ends the program, and returns the script of the run that `lab --last` opens.
     fn last(self) -> String {
         drop(self.state);
-        journal::resume(&Settings::read(Some(self.folder.path().into()))).unwrap().script()
+        journal::reopen_last(&Settings::read(Some(self.folder.path().into()))).unwrap().session.script()
     }
 
     #[track_caller]
