@@ -11,7 +11,9 @@ use crate::catalog::DEFAULT_PROTOCOL;
 use crate::i18n::MessageCatalog;
 use crate::model::Diagnostic;
 use crate::storage::settings::Settings;
-use crate::teaching::practice::{CasePool, Question, Rule, all_rules, one_node_rule, one_node_rules};
+use crate::teaching::practice::{
+    ALL_PROTOCOLS, CasePool, Question, Rule, all_rules, one_node_rule, one_node_rules,
+};
 use crate::tui::home::navigation;
 use crate::tui::practice;
 use serde_json::{Value, json};
@@ -46,8 +48,6 @@ const COURSE_RULES: &[&str] = &[
     "electable",
     "possible-logs",
 ];
-/// In place of the name of a protocol, this selects the rules of all protocols.
-const ALL_PROTOCOLS: &str = "";
 
 /// Which rules the name of a protocol stands for.
 #[derive(Clone, Copy, PartialEq, Eq)]

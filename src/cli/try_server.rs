@@ -11,6 +11,7 @@ use crate::model::Diagnostic;
 use crate::storage::settings::Settings;
 use crate::tui::app::lab_host;
 use crate::tui::lab::Notice;
+use crate::util::text::loose_spelling;
 use cluster_runs::Demonstration;
 use grading::{Grader, TestFailure};
 use results::paragraph;
@@ -94,13 +95,8 @@ fn testable_protocols() -> impl Iterator<Item = &'static str> {
 
 /// The protocol in a command, as in `python3 paxos.py`.
 fn protocol_in(command: &str) -> &'static str {
-    let command = normalize(command);
-    testable_protocols().find(|name| command.contains(&normalize(name))).unwrap_or(DEFAULT_PROTOCOL)
-}
-
-/// A text in lower case and without separators, so that `multi_paxos.py` and `MultiPaxos.java` look alike.
-fn normalize(text: &str) -> String {
-    text.to_lowercase().replace(['-', '_'], "")
+    let command = loose_spelling(command);
+    testable_protocols().find(|name| command.contains(&loose_spelling(name))).unwrap_or(DEFAULT_PROTOCOL)
 }
 
 impl Grader<'_> {

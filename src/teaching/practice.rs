@@ -51,6 +51,8 @@ pub use mastery::{Mastery, MasteryByRule};
 pub use night_shift::{MESSAGES_PER_SHIFT, NightShift};
 pub use pool::CasePool;
 pub use question::Question;
+#[cfg(feature = "terminal")]
+pub(crate) use questions::ALL_PROTOCOLS;
 pub use questions::cluster::ClusterQuestion;
 pub use questions::{PracticeRule as Rule, all_rules, one_node_rule, one_node_rules};
 pub(crate) use random_walk::{ObservedStep, walk, walk_session};

@@ -123,6 +123,11 @@ pub fn nearest<'a>(input: &str, candidates: impl IntoIterator<Item = &'a str>) -
     correct_typo(&input, &candidates).or_else(|| complete_abbreviation(&input, &candidates))
 }
 
+/// A text in lower case and without separators, so that `multi_paxos.py` and `MultiPaxos.java` look alike.
+pub(crate) fn loose_spelling(text: &str) -> String {
+    text.to_lowercase().replace(['-', '_'], "")
+}
+
 /// Capitals and the signs between the words of a name make no difference to a suggestion.
 fn normalize_name(name: &str) -> String {
     name.to_lowercase().replace(['_', ' '], "-")

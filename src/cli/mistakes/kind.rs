@@ -7,7 +7,7 @@ use crate::session::incidents;
 use crate::sim::parse::{first_word, is_blank};
 use crate::storage::files;
 use crate::teaching::lesson::library::library;
-use crate::util::text::{nearest, parse_number};
+use crate::util::text::{loose_spelling, nearest, parse_number};
 use std::ffi::OsStr;
 use std::path::Path;
 
@@ -150,15 +150,11 @@ fn as_name(word: &str) -> Option<RecognizedWord> {
 /// Recognizes an option of a protocol, such as `pre-vote` for `prevote=on`.
 fn as_setting(word: &str) -> Option<RecognizedWord> {
     let (key, value) = word.split_once('=').unwrap_or((word, "on"));
-    let key = normalize_option_name(key);
+    let key = loose_spelling(key);
 
     let mut options = PROTOCOLS.iter().flat_map(|entry| entry.profile.options);
-    let option = options.find(|option| normalize_option_name(option.name) == key)?;
+    let option = options.find(|option| loose_spelling(option.name) == key)?;
     Some(RecognizedWord::new(WordKind::ProtocolOption, format!("{}={value}", option.name)))
-}
-
-fn normalize_option_name(name: &str) -> String {
-    name.to_lowercase().replace(['-', '_'], "")
 }
 
 /// The programming language with this name, alias or file extension.

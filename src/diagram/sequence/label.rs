@@ -3,7 +3,7 @@
 use crate::explain::why::causal_history::message_reference;
 use crate::i18n::MessageCatalog;
 use crate::model::overview::Tile;
-use crate::model::{AnyEnvelope, Datum, Event, UiText};
+use crate::model::{AnyEnvelope, Datum, Event, NodeNames, UiText};
 use crate::protocol::classify::has_misleading_term;
 use crate::session::describe;
 use crate::sim::Step;
@@ -24,16 +24,21 @@ pub(super) fn of_step(step: &Step, catalog: &MessageCatalog) -> String {
     if let Some(message) = step.message.as_deref() {
         return of_message(message, catalog);
     }
-    let text = match &step.event {
+    let Some(text) = of_request_or_timer(&step.event, catalog.names()) else { return String::new() };
+    clip(&catalog.format(&text), MAX_CHARS).into_owned()
+}
+
+/// The label of a client's request or of a timer; `None` for other events.
+pub(crate) fn of_request_or_timer(event: &Event, names: &NodeNames) -> Option<UiText> {
+    Some(match event {
         Event::Request(_, command) => {
-            UiText::plain("sequence.request").with("text", Tile::named_label(Some(command), catalog.names()))
+            UiText::plain("sequence.request").with("text", Tile::named_label(Some(command), names))
         }
         Event::Read(_, key, _) => UiText::plain("sequence.read").with("text", key.clone()),
         Event::Retry(number, _) => UiText::plain("sequence.retry").with("number", *number),
         Event::Timeout(_, timer, _) => UiText::plain("sequence.timer").with("timer", timer.name),
-        _ => return String::new(),
-    };
-    clip(&catalog.format(&text), MAX_CHARS).into_owned()
+        _ => return None,
+    })
 }
 
 /// The label of a message, with its term, view, slot or transaction.

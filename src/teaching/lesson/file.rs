@@ -96,7 +96,7 @@ impl LessonFile {
 
     /// The 1-based line and column of a byte offset.
     pub fn position(&self, byte: usize) -> (usize, usize) {
-        let before = up_to(&self.text, byte);
+        let before = &self.text[..self.text.floor_char_boundary(byte)];
         let line = self.line_starts.partition_point(|start| *start <= before.len());
         let line_start = self.line_starts[line - 1];
         let column = before[line_start..].chars().count() + 1;
@@ -123,7 +123,7 @@ impl LessonFile {
     /// An error inside a TOML string. The diagnostic's column is relative to byte `from` of the string's value.
     pub fn problem_in_string(&self, text: &Spanned<String>, from: usize, error: Diagnostic) -> LessonProblem {
         let value = text.get_ref();
-        let rest = &value[up_to(value, from).len()..];
+        let rest = &value[value.floor_char_boundary(from)..];
 
         let chars_before = error.column.unwrap_or(1) - 1;
         let bytes_before = rest.char_indices().nth(chars_before).map_or(rest.len(), |(byte, _)| byte);
@@ -175,12 +175,6 @@ fn opening_length(raw: &str) -> usize {
         None if raw.starts_with(['"', '\'']) => 1,
         None => 0,
     }
-}
-
-/// The text up to the character that contains a byte.
-fn up_to(text: &str, byte: usize) -> &str {
-    let end = (0..=byte.min(text.len())).rev().find(|end| text.is_char_boundary(*end));
-    &text[..end.unwrap_or_default()]
 }
 
 /// The bytes that one character of a TOML string takes in the file, and in the decoded value.

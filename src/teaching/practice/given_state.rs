@@ -15,7 +15,7 @@ use crate::i18n::{Language, MessageCatalog};
 use crate::model::linearizability::operation::Operation;
 use crate::model::linearizability::timeline::timeline;
 use crate::model::overview::{GridColumn, NodeRow, NodeTable, StateCell, StateColumn, Tile, TrackedRound};
-use crate::model::{Datum, Entry, MAX_NODES, NodeId, UiText};
+use crate::model::{Ballot, Datum, Entry, MAX_NODES, NodeId, UiText};
 use crate::util::text::join;
 
 /// The ids of the columns whose values are lost in a crash.
@@ -171,6 +171,11 @@ impl GivenState {
         let texts = self.legend.iter().map(|text| text.clone().with("mark", String::from(mark)));
         join(texts.map(|text| catalog.format(&text)), " · ")
     }
+}
+
+/// A cell with a ballot, in that ballot's color.
+pub(super) fn ballot_cell(ballot: Option<Ballot>) -> StateCell {
+    StateCell::new(ballot).with_hue(ballot.map_or(NO_HUE, Ballot::hue))
 }
 
 fn empty_column(id: &'static str) -> StateColumn {

@@ -51,7 +51,7 @@ pub(super) const RUN_FORMAT: RunFormat = RunFormat::V3;
 pub(super) const NO_OPTION: &str = "";
 
 /// The argument for which [`one_node_rules`] lists the rules of every protocol.
-pub(super) const ALL_PROTOCOLS: &str = "";
+pub(crate) const ALL_PROTOCOLS: &str = "";
 
 /// A kind of cluster that cases are taken from. A *case* is a state of a random run, with a question about it.
 #[derive(Debug)]

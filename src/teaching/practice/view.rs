@@ -33,7 +33,7 @@ impl NodeView<'_> {
     }
 
     pub(crate) fn own_ballot(&self, field: &Field) -> Option<Ballot> {
-        ballot(&self.own_field(field))
+        ballot_in(&self.own_field(field))
     }
 
     pub(crate) fn has_role(&self, role: &'static str) -> bool {
@@ -58,7 +58,7 @@ impl NodeView<'_> {
     }
 
     pub(crate) fn message_ballot(&self, name: &str) -> Option<Ballot> {
-        ballot(&self.message_field(name))
+        ballot_in(&self.message_field(name))
     }
 
     /// The log entries in the message.
@@ -102,6 +102,7 @@ pub(crate) fn record_field(record: &Datum, name: &str) -> Datum {
     field.map_or(Datum::Nothing, |(_, value)| value.clone())
 }
 
-fn ballot(datum: &Datum) -> Option<Ballot> {
+/// The ballot that a field holds, if any.
+pub(super) fn ballot_in(datum: &Datum) -> Option<Ballot> {
     if let Datum::Ballot(ballot) = datum { Some(*ballot) } else { None }
 }

@@ -9,37 +9,31 @@ use crate::model::{AnyEnvelope, UiText};
 use crate::protocol::two_phase_commit::TwoPhaseCommit;
 use crate::sim::Step;
 use std::collections::BTreeMap;
+use strum::EnumString;
 
-/// What a node has recorded about a transaction.
-#[derive(Clone, Copy, PartialEq)]
+/// What a node has recorded about a transaction, by its name in the JSON state of an external server.
+#[derive(Clone, Copy, PartialEq, EnumString)]
 enum Record {
     /// The coordinator is collecting votes.
+    #[strum(serialize = "open")]
     Open,
+    #[strum(serialize = "yes")]
     VotedYes,
+    #[strum(serialize = "no")]
     VotedNo,
+    #[strum(serialize = "commit")]
     Committed,
+    #[strum(serialize = "abort")]
     Aborted,
-}
-
-impl Record {
-    /// Parses the name that a record has in the JSON state of an external server.
-    fn named(name: &str) -> Record {
-        match name {
-            "open" => Record::Open,
-            "yes" => Record::VotedYes,
-            "no" => Record::VotedNo,
-            "commit" => Record::Committed,
-            "abort" => Record::Aborted,
-            _ => unreachable!("a server's state is checked when it is read, so {name} cannot be in it"),
-        }
-    }
 }
 
 /// A node's records, by the number of their transaction.
 fn records(node: &TwoPhaseCommit) -> BTreeMap<u64, Record> {
     node.transaction_states()
         .into_iter()
-        .map(|(transaction, name)| (transaction, Record::named(name)))
+        .map(|(transaction, name)| {
+            (transaction, name.parse().expect("a server's state is checked when it is read"))
+        })
         .collect()
 }
 

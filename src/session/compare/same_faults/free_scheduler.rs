@@ -4,6 +4,7 @@ use super::clock::TwinClock;
 use super::ties::link_of;
 use super::{Origin, apply};
 use crate::model::{AnyEnvelope, AnyInFlight, Event, Facts};
+use crate::session::phase::in_transit;
 use crate::sim::history::History;
 use crate::sim::{Refusal, Simulation};
 
@@ -58,12 +59,6 @@ impl FreeScheduler {
         }
         Ok(())
     }
-}
-
-/// The messages that are neither held nor waiting for a paused node, the oldest first.
-pub(super) fn in_transit(facts: &Facts) -> impl Iterator<Item = &AnyInFlight> {
-    let paused = facts.paused();
-    facts.messages.iter().filter(move |flight| !flight.held && !paused.contains(flight.message.to()))
 }
 
 /// The delivery of a message, or its loss.

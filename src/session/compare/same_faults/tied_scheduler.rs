@@ -1,10 +1,11 @@
 //! Runs the twin through the time that one step of the main run has taken, while its [tied](super::ties) messages wait.
 
-use super::free_scheduler::{FreeScheduler, arrival_of, in_transit, is_overdue};
+use super::free_scheduler::{FreeScheduler, arrival_of, is_overdue};
 use super::ties::{Link, TiedMessages, is_own, link_of};
 use super::{Origin, apply};
 use crate::model::{AnyEnvelope, Event, Facts};
 use crate::protocol::classify::is_reply;
+use crate::session::phase::in_transit;
 use crate::sim::history::History;
 use crate::sim::{Refusal, Simulation};
 

@@ -5,13 +5,12 @@
 //! The first sentence appears in the state where `a` holds, and the second one when `b` holds as well.
 
 use super::{Page, Runner};
+use crate::diagram::animation::WHOLE_CAPTION;
 use crate::model::Facts;
 use crate::teaching::lesson::format::{Beat, Prose, SpannedExpr};
 use crate::teaching::lesson::markup::{Block, Span};
 use std::sync::Arc;
 
-/// The number of characters that stands for the whole caption.
-const WHOLE_CAPTION: usize = usize::MAX;
 const CLOSING_QUOTES: [char; 2] = ['”', '’'];
 
 impl Runner {

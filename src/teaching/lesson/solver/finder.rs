@@ -167,11 +167,15 @@ impl<'a> SolutionFinder<'a> {
 
     /// One of the task's moves, other than a delivery, that wins at once. A known solution may take a detour.
     fn winning_move(&self, from: &dyn Simulation) -> Option<Event> {
-        self.offered_actions(from).into_iter().filter(|event| self.is_available(event)).find(|event| {
-            let mut trial = Trial::new(self.exercise, from);
-            trial.apply(event.clone(), from.time());
-            trial.outcome == Outcome::Solved
-        })
+        let mut available = self.offered_actions(from).into_iter().filter(|event| self.is_available(event));
+        available.find(|event| self.outcome_after(event, from) == Outcome::Solved)
+    }
+
+    /// Where the exercise stands after one event.
+    fn outcome_after(&self, event: &Event, from: &dyn Simulation) -> Outcome {
+        let mut trial = Trial::new(self.exercise, from);
+        trial.apply(event.clone(), from.time());
+        trial.outcome
     }
 
     /// The key that partitions the network heals it while a link is cut. So a way that begins with another partition

@@ -15,6 +15,7 @@ use crate::sim::Simulation;
 use crate::teaching::practice::given_state::{GivenState, round_in_phase};
 use crate::teaching::practice::rng::Rng;
 use crate::teaching::practice::view::NodeView;
+use strum::EnumString;
 
 const PHASES: [&str; 4] = ["tracker.prepare", "tracker.vote", "tracker.outcome", "tracker.done"];
 
@@ -189,27 +190,19 @@ fn random_transfer(rng: &mut Rng, _: &dyn Simulation) -> Option<Event> {
 }
 
 /// What a node has recorded about a transaction.
-#[derive(Clone, Copy, PartialEq)]
+#[derive(Clone, Copy, PartialEq, EnumString)]
 enum TransactionState {
     /// The coordinator is collecting votes.
+    #[strum(serialize = "open")]
     Open,
+    #[strum(serialize = "yes")]
     VotedYes,
+    #[strum(serialize = "no")]
     VotedNo,
+    #[strum(serialize = "commit")]
     Committed,
+    #[strum(serialize = "abort")]
     Aborted,
-}
-
-impl TransactionState {
-    fn parse(word: &str) -> Option<TransactionState> {
-        match word {
-            "open" => Some(TransactionState::Open),
-            "yes" => Some(TransactionState::VotedYes),
-            "no" => Some(TransactionState::VotedNo),
-            "commit" => Some(TransactionState::Committed),
-            "abort" => Some(TransactionState::Aborted),
-            _ => None,
-        }
-    }
 }
 
 /// The state of the message's transaction at this node, if it has a record of it.
@@ -219,7 +212,7 @@ fn transaction_state(view: &NodeView<'_>) -> Option<TransactionState> {
         if let Datum::Transaction { number, state } = record
             && number == wanted
         {
-            return TransactionState::parse(state);
+            return state.parse().ok();
         }
     }
     None

@@ -105,9 +105,7 @@ impl SolutionFinder<'_> {
 
     /// Whether an event meets the `avoid` condition, as restarting a node does that has to stay down.
     fn spoils(&self, event: &Event, from: &dyn Simulation) -> bool {
-        let mut trial = Trial::new(self.exercise, from);
-        trial.apply(event.clone(), from.time());
-        trial.outcome == Outcome::Spoiled
+        self.outcome_after(event, from) == Outcome::Spoiled
     }
 
     /// What the keys can do, the mildest first. An event that turns out to be impossible is skipped when it is played.

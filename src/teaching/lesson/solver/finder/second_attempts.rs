@@ -7,6 +7,7 @@
 use super::{Outcome, SolutionFinder, Trial};
 use crate::model::{AnyInFlight, Event, MessageId, NodeId};
 use crate::sim::Simulation;
+use crate::sim::network::Route;
 use crate::sim::script::ScriptCommand;
 use crate::teaching::lesson::solver::moves::request_value;
 use crate::util::tasks::yield_now;
@@ -24,26 +25,6 @@ enum PlannedMove {
         newer: usize,
     },
     Act(Event),
-}
-
-#[derive(Clone, Copy, PartialEq)]
-struct Route {
-    from: NodeId,
-    to: NodeId,
-    kind: &'static str,
-}
-
-impl Route {
-    fn of(flight: &AnyInFlight) -> Route {
-        let message = &*flight.message;
-        Route { from: message.from(), to: message.to(), kind: message.kind().script_name }
-    }
-
-    /// The messages in flight on this route, the newest first.
-    fn messages(self, flights: &[AnyInFlight]) -> Vec<MessageId> {
-        let on_route = flights.iter().rev().filter(|flight| Route::of(flight) == self);
-        on_route.map(|flight| flight.message.id()).collect()
-    }
 }
 
 impl SolutionFinder<'_> {
@@ -187,7 +168,8 @@ fn entry_points(plan: &[PlannedMove]) -> impl Iterator<Item = usize> {
 }
 
 fn planned_delivery(id: MessageId, flights: &[AnyInFlight]) -> Option<PlannedMove> {
-    let route = Route::of(flights.iter().find(|flight| flight.message.id() == id)?);
+    let flight = flights.iter().find(|flight| flight.message.id() == id)?;
+    let route = Route::of(&*flight.message);
     let newer = route.messages(flights).iter().position(|other| *other == id)?;
     Some(PlannedMove::Deliver { route, newer })
 }

@@ -2,7 +2,7 @@
 
 use crate::model::{Ballot, Datum};
 use crate::protocol::multi_paxos::fields;
-use crate::teaching::practice::view::{NodeView, record_field};
+use crate::teaching::practice::view::{NodeView, ballot_in, record_field};
 use std::collections::BTreeMap;
 
 /// A proposal that an acceptor has accepted.
@@ -101,10 +101,7 @@ pub(super) fn follows_gap(view: &NodeView<'_>) -> bool {
 
 /// The ballot of the node's proposer, if it has one.
 pub(super) fn proposer_ballot(view: &NodeView<'_>) -> Option<Ballot> {
-    let Datum::Ballot(ballot) = record_field(&view.own_field(&fields::PROPOSER), "ballot") else {
-        return None;
-    };
-    Some(ballot)
+    ballot_in(&record_field(&view.own_field(&fields::PROPOSER), "ballot"))
 }
 
 pub(super) fn has_proposer(view: &NodeView<'_>) -> bool {

@@ -5,7 +5,9 @@ use super::slots::{Proposals, decided, open_slot, own_proposals, proposer_ballot
 use crate::model::overview::{StateCell, Tile, TrackedRound};
 use crate::model::{Ballot, Datum, NodeId, UiText};
 use crate::protocol::multi_paxos::fields;
-use crate::teaching::practice::given_state::{GivenState, NO_HUE, round_in_phase, uncommitted_tile};
+use crate::teaching::practice::given_state::{
+    GivenState, NO_HUE, ballot_cell, round_in_phase, uncommitted_tile,
+};
 use crate::teaching::practice::view::NodeView;
 
 const BALLOT_PHASES: [&str; 3] = ["tracker.prepare", "tracker.promise", "tracker.leader"];
@@ -41,12 +43,7 @@ fn label_in_slot(proposals: &Proposals, slot: Option<u64>) -> Option<String> {
 /// Shows the node's state, and a column for each slot that it or the message knows of.
 pub(super) fn fill_given_state(view: &NodeView<'_>, given_state: &mut GivenState) {
     let me = view.node.id;
-    let promised = view.own_ballot(&fields::PROMISED);
-    given_state.set_cell(
-        "promise",
-        me,
-        StateCell::new(promised).with_hue(promised.map_or(NO_HUE, Ballot::hue)),
-    );
+    given_state.set_cell("promise", me, ballot_cell(view.own_ballot(&fields::PROMISED)));
     given_state.set_cell("applied", me, StateCell::new(view.own_field(&fields::APPLIED)));
 
     // A decision replaces the accepted proposal of its slot.

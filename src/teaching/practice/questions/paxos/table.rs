@@ -5,7 +5,7 @@ use super::conditions::{earlier_acceptors, own_accepted_ballot, promises, sender
 use crate::model::overview::{StateCell, Tile};
 use crate::model::{Ballot, Datum, NodeId, UiText};
 use crate::protocol::paxos::fields;
-use crate::teaching::practice::given_state::{GivenState, NO_HUE, round_in_phase};
+use crate::teaching::practice::given_state::{GivenState, ballot_cell, round_in_phase};
 use crate::teaching::practice::view::{NodeView, record_field};
 
 const PHASES: [&str; 4] = ["tracker.prepare", "tracker.promise", "tracker.propose", "tracker.decide"];
@@ -29,12 +29,7 @@ pub(super) fn text_arguments(view: &NodeView<'_>) -> Vec<(&'static str, Datum)> 
 /// Shows the node's state, and a column for each ballot that it or the message knows of.
 pub(super) fn fill_given_state(view: &NodeView<'_>, given_state: &mut GivenState) {
     let me = view.node.id;
-    let promised = view.own_ballot(&fields::PROMISED);
-    given_state.set_cell(
-        "promise",
-        me,
-        StateCell::new(promised).with_hue(promised.map_or(NO_HUE, Ballot::hue)),
-    );
+    given_state.set_cell("promise", me, ballot_cell(view.own_ballot(&fields::PROMISED)));
     given_state.set_cell("accepted", me, accepted_cell(view));
     if view.message_kind() == "accepted" {
         given_state.set_cell("decided", me, StateCell::new(view.own_field(&fields::DECIDED)));
