@@ -83,7 +83,7 @@ impl<'a> Evaluation<'a> {
                 let value = fact_table::lookup(facts, name, &arguments);
                 value.ok_or_else(|| Diagnostic::from_key("error.call").with("word", *name))
             }
-            Operation::Ever(index) => Ok(Value::Flag(self.past()?.has_held(*index, self.facts.step))),
+            Operation::Ever { index } => Ok(Value::Flag(self.past()?.has_held(*index, self.facts.step))),
             Operation::If(conditional) => {
                 if self.evaluate(&conditional.condition)?.is_true() {
                     self.evaluate(&conditional.if_true)

@@ -298,7 +298,7 @@ impl<'t> Parser<'t> {
                 let condition = self.parse_expression()?;
                 self.close_bracket(opening, ")")?;
                 self.watched.push(condition);
-                Operation::Ever(self.watched.len() - 1)
+                Operation::Ever { index: self.watched.len() - 1 }
             }
             ")" | "]" | "}" | "or" | "and" | "not" | "in" | "is" | "if" | "else" => {
                 return Err(Diagnostic::from_key("error.value").at_column(token.at));

@@ -120,7 +120,9 @@ pub(super) enum Operation {
         arguments: Vec<Expression>,
     },
     /// `ever(a)`, by the index of `a` among the watched conditions.
-    Ever(usize),
+    Ever {
+        index: usize,
+    },
     If(Box<Conditional>),
     /// `a or b or c`
     Or(Vec<Expression>),

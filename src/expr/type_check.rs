@@ -48,7 +48,7 @@ impl Checker {
     /// Checks an expression and all its subexpressions.
     fn visit(&mut self, expression: &Expression) -> Result<(), Diagnostic> {
         match &expression.operation {
-            Operation::Constant(_) | Operation::Ever(_) => Ok(()),
+            Operation::Constant(_) | Operation::Ever { .. } => Ok(()),
             Operation::If(conditional) => {
                 self.visit(&conditional.if_true)?;
                 self.visit(&conditional.condition)?;

@@ -102,7 +102,7 @@ pub(crate) struct TestCase {
 #[derive(Clone, Copy, Debug)]
 enum CaseSource {
     /// The random run with this seed.
-    Random(u64),
+    Random { seed: u64 },
     /// The run of this script.
     Scripted(&'static str),
 }
@@ -111,7 +111,7 @@ impl CaseSource {
     /// Plays the run, and calls `observe` for its steps.
     fn walk(self, protocol: &str, observe: &mut dyn FnMut(&ObservedStep<'_>)) -> Result<(), Diagnostic> {
         match self {
-            CaseSource::Random(seed) => walk(protocol, seed, observe),
+            CaseSource::Random { seed } => walk(protocol, seed, observe),
             CaseSource::Scripted(script) => {
                 let (session, _) = Session::from_script(script)?;
                 walk_session(&session, observe)
@@ -131,7 +131,7 @@ pub(crate) fn generate(
     let mut last_fruitful_run = 0;
 
     for run in 0..MAX_RANDOM_RUNS {
-        let source = CaseSource::Random(seed.wrapping_mul(SEED_STRIDE).wrapping_add(run));
+        let source = CaseSource::Random { seed: seed.wrapping_mul(SEED_STRIDE).wrapping_add(run) };
         let active_before = collector.active_cases;
         source.walk(suite.protocol, &mut |observed| collector.observe(observed, source))?;
         if collector.active_cases > active_before {

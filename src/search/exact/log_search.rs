@@ -72,7 +72,7 @@ enum Stage {
     /// Nobody has moved yet.
     Start,
     /// The sender with this index.
-    Sender(usize),
+    Sender { index: usize },
     /// The leader of a new term.
     NewTerms,
 }
@@ -288,7 +288,7 @@ impl<'a> LogSearch<'a> {
         }
 
         for (index, sender) in self.senders.iter().enumerate() {
-            let stage = Stage::Sender(index);
+            let stage = Stage::Sender { index };
             if state.stage == stage || self.can_make_first_move(state, sender) {
                 for change in self.changes_by_sender(state, index) {
                     successors.push(self.apply(state, stage, sender.node, change));
@@ -343,7 +343,7 @@ impl<'a> LogSearch<'a> {
     fn can_make_first_move(&self, state: &State, sender: &PossibleLeader) -> bool {
         let is_in_order = match state.stage {
             Stage::Start => true,
-            Stage::Sender(previous) => self.senders[previous].term < sender.term,
+            Stage::Sender { index: previous } => self.senders[previous].term < sender.term,
             Stage::NewTerms => false,
         };
         if !is_in_order {
@@ -401,7 +401,7 @@ impl<'a> LogSearch<'a> {
         logs[change.node.index()] = change.log;
 
         let term = match stage {
-            Stage::Sender(index) => Some(self.senders[index].term),
+            Stage::Sender { index } => Some(self.senders[index].term),
             Stage::Start | Stage::NewTerms => None,
         };
         let index = self.tree.end_of(change.log).index as u64;

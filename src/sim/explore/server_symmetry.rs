@@ -115,7 +115,7 @@ impl<P: Protocol> MoveGenerator<P> {
         // An active node starts its next round after a timeout, and an idle one after a request. The state is a
         // successor of the one that is being expanded, and so one level deeper.
         let may_be_triggered = if node.sends_requests {
-            used.has_left(Counter::Timeouts(index), bounds.timeouts)
+            used.has_left(Counter::Timeouts { node_index: index }, bounds.timeouts)
         } else {
             self.may_receive_request(index, hosts, used, self.depth + 1)
                 && used.has_left(Counter::Requests, bounds.requests)

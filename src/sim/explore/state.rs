@@ -168,7 +168,9 @@ pub struct BoundUsage(u64);
 #[derive(Clone, Copy)]
 pub enum Counter {
     /// The timeouts of the node with this index.
-    Timeouts(usize),
+    Timeouts {
+        node_index: usize,
+    },
     Requests,
     Heartbeats,
     Crashes,
@@ -186,7 +188,7 @@ impl Counter {
     #[inline]
     fn shift(self) -> usize {
         let index = match self {
-            Counter::Timeouts(node_index) => node_index,
+            Counter::Timeouts { node_index } => node_index,
             Counter::Requests => 9,
             Counter::Heartbeats => 10,
             Counter::Crashes => 11,
@@ -223,9 +225,9 @@ impl BoundUsage {
     pub fn renamed(self, renaming: NodeRenaming) -> BoundUsage {
         let mut timeouts = 0;
         for node in NodeId::all(MAX_NODES) {
-            let count = self.count(Counter::Timeouts(node.index()));
+            let count = self.count(Counter::Timeouts { node_index: node.index() });
             let new_index = usize::from(renaming.new_name(node) - 1);
-            timeouts += count << Counter::Timeouts(new_index).shift();
+            timeouts += count << Counter::Timeouts { node_index: new_index }.shift();
         }
 
         let other_counters = self.0 & (u64::MAX << Counter::Requests.shift());

@@ -364,8 +364,11 @@ pub enum StartPoint {
     BeforeFirstTask,
     /// After the last task; the goal may start there.
     AfterLastTask,
-    /// After the beats of the task with this index.
-    AfterTask(usize),
+    /// After the beats of a task.
+    AfterTask {
+        /// The index of the task.
+        index: usize,
+    },
 }
 
 impl StartPoint {

@@ -64,8 +64,11 @@ pub(super) fn unit_of_start(word: &str, heading: &str, duration: Option<u32>) ->
 enum Spelling {
     /// Two parts with a fraction, such as `07:02.5`, or too large for a time of day, such as `24:02`.
     MinutesAndSeconds,
-    /// Two parts without one, such as `07:02`: this many minutes since midnight, or seconds if the log has the above.
-    TwoParts(u16),
+    /// Two parts without one, such as `07:02`. The `count` is of minutes since midnight, or of seconds if the log has
+    /// the above.
+    TwoParts {
+        count: u16,
+    },
     /// An exponent stands for its last digits, as in `1.77262E+12`.
     Abbreviated,
     Other,
@@ -143,7 +146,7 @@ impl ExactTime {
 
     /// Takes two parts for minutes and seconds, instead of hours and minutes.
     fn reread_as_minutes(&mut self) {
-        if let Spelling::TwoParts(count) = self.spelling {
+        if let Spelling::TwoParts { count } = self.spelling {
             let count = u64::from(count);
             self.integer_part = (self.integer_part + count).saturating_sub(60 * count);
             self.spelling = Spelling::MinutesAndSeconds;
@@ -165,7 +168,7 @@ impl ExactTime {
     pub(super) fn is_from_real_clock(self, unit: u32) -> bool {
         match self.spelling {
             Spelling::MinutesAndSeconds | Spelling::Abbreviated => false,
-            Spelling::TwoParts(_) | Spelling::Other => {
+            Spelling::TwoParts { .. } | Spelling::Other => {
                 self.resolution_ns.is_some() || unit_since_1970(self.integer_part) == Some(unit)
             }
         }
@@ -370,7 +373,10 @@ fn read_wall_time(word: &str) -> Option<(ExactTime, TimeFormat)> {
     if fraction.is_empty()
         && let Some((time, clock)) = read_iso_time(word)
     {
-        return Some((ExactTime { spelling: Spelling::TwoParts(60 * first + second), ..time }, clock));
+        return Some((
+            ExactTime { spelling: Spelling::TwoParts { count: 60 * first + second }, ..time },
+            clock,
+        ));
     }
 
     // ISO 8601 would read a fraction of a minute, but stopwatches and spreadsheets mean seconds.

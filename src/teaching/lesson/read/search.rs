@@ -87,7 +87,7 @@ impl LessonReader {
 fn starting_points<'a>(task_ids: &[&'a str]) -> Vec<(&'a str, StartPoint)> {
     let mut points = StartPoint::FIXED.to_vec();
     for (index, id) in task_ids.iter().enumerate() {
-        points.push((id, StartPoint::AfterTask(index)));
+        points.push((id, StartPoint::AfterTask { index }));
     }
     points
 }

@@ -30,11 +30,11 @@ pub(super) enum Move {
     /// Runs the next scheduled event. Only a mission has a clock.
     Step,
     /// Undoes all but this many events.
-    BackTo(usize),
+    BackTo { kept_events: usize },
     /// Delivers the oldest message between these nodes until none can arrive.
     DeliverAmong(NodeSet),
     /// One of the events that the learner's keys offer at that moment, chosen by this seed.
-    Random(u64),
+    Random { seed: u64 },
 }
 
 /// A run that has just solved the task.
@@ -55,8 +55,8 @@ impl Win {
             let (command, events_after) = match made {
                 Move::Command(command) => (command.clone(), events + 1),
                 Move::Step => (ScriptCommand::Step(1), events + 1),
-                Move::BackTo(kept) => (ScriptCommand::Back((events - kept) as u64), *kept),
-                Move::DeliverAmong(_) | Move::Random(_) => {
+                Move::BackTo { kept_events: kept } => (ScriptCommand::Back((events - kept) as u64), *kept),
+                Move::DeliverAmong(_) | Move::Random { .. } => {
                     unreachable!("a run records the events of these moves")
                 }
             };
@@ -151,7 +151,9 @@ fn moves_between(history: &History, from: MomentId, to: MomentId, start: MomentI
     let (fork, later) = history.path_between(from, to);
     let mut moves = Vec::new();
     if fork != from {
-        moves.push(Move::BackTo(history.depth(fork).saturating_sub(history.depth(start)) as usize));
+        moves.push(Move::BackTo {
+            kept_events: history.depth(fork).saturating_sub(history.depth(start)) as usize,
+        });
     }
 
     for moment in later.into_iter().filter_map(|id| history.moment(id)) {
@@ -183,9 +185,9 @@ impl Run<'_> {
         self.count_move();
         let event = match next {
             Move::Command(command) => event_of(command, &*self.sim).and_then(Result::ok),
-            Move::Random(seed) => self.random_event(&mut Rng::new(*seed)),
+            Move::Random { seed } => self.random_event(&mut Rng::new(*seed)),
             Move::Step => return self.step(),
-            Move::BackTo(kept) => return self.back_to(*kept),
+            Move::BackTo { kept_events: kept } => return self.back_to(*kept),
             Move::DeliverAmong(group) => return self.deliver_among(*group),
         };
         event.map_or(Continue(()), |event| self.cause(&event))
@@ -208,7 +210,7 @@ impl Run<'_> {
         if let Some(progress) = &mut self.mission {
             progress.go_back(self.sim.facts().step);
         }
-        self.moves.push(Move::BackTo(kept));
+        self.moves.push(Move::BackTo { kept_events: kept });
         self.judge()
     }
 

@@ -78,7 +78,10 @@ fn turn(game: &ReplayableTask<'_>, rng: &mut Rng) -> Vec<Move> {
     }
 
     if moves.is_empty() || rng.chance(50) {
-        moves.extend([Move::Random(rng.next_u64()), Move::DeliverAmong(majority_with(node, game, rng))]);
+        moves.extend([
+            Move::Random { seed: rng.next_u64() },
+            Move::DeliverAmong(majority_with(node, game, rng)),
+        ]);
     }
     moves
 }
@@ -94,18 +97,18 @@ fn insert_turn(script: &mut Vec<Move>, position: usize, game: &ReplayableTask<'_
 
 /// Whether a move is one such as a request or a crash, which does not depend on the messages in flight.
 fn is_action(made: &Move) -> bool {
-    matches!(made, Move::Command(ScriptCommand::Event(_)) | Move::BackTo(_))
+    matches!(made, Move::Command(ScriptCommand::Event(_)) | Move::BackTo { .. })
 }
 
 fn take_detour(script: &mut Vec<Move>, position: usize, _: &ReplayableTask<'_>, rng: &mut Rng) {
     for _ in 0..=rng.below(MAX_MOVES) {
-        script.insert(position, Move::Random(rng.next_u64()));
+        script.insert(position, Move::Random { seed: rng.next_u64() });
     }
 }
 
 fn act_and_wait(script: &mut Vec<Move>, position: usize, game: &ReplayableTask<'_>, rng: &mut Rng) {
     wait(script, position, game, rng);
-    script.insert(position, Move::Random(rng.next_u64()));
+    script.insert(position, Move::Random { seed: rng.next_u64() });
 }
 
 /// Holds the step key down.
@@ -120,7 +123,7 @@ fn wait(script: &mut Vec<Move>, position: usize, game: &ReplayableTask<'_>, rng:
 /// Repeats the last action before the position. A mission may be rewound there instead.
 fn repeat_action(script: &mut Vec<Move>, position: usize, game: &ReplayableTask<'_>, rng: &mut Rng) {
     if game.is_mission() && rng.chance(50) {
-        script.insert(position, Move::BackTo(rng.below(position + 1)));
+        script.insert(position, Move::BackTo { kept_events: rng.below(position + 1) });
     } else if let Some(index) = script[..position].iter().rposition(is_action) {
         script.insert(index, script[index].clone());
     }
