@@ -258,8 +258,8 @@ fn table_after(history: &History, step: u64) -> NodeTable {
 
     // A grid has only the columns around its focus, so the focus is moved to show the end of a long log.
     let grid_len = overview::after_step_from_facts(history, moment, None, &facts, None).table.grid.len;
-    let focus = grid_len.saturating_sub(GRID_REACH).max(1);
-    overview::after_step_from_facts(history, moment, None, &facts, Some(focus)).table
+    let focus_position = grid_len.saturating_sub(GRID_REACH).max(1);
+    overview::after_step_from_facts(history, moment, None, &facts, Some(focus_position)).table
 }
 
 /// The entries in the columns of the final table that were overwritten in this step or later.

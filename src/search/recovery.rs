@@ -6,7 +6,7 @@
 //! a turn, or the [`coordinator`] finishes its transactions and starts a new one. This file has the steps that they
 //! share.
 //!
-//! A [`Run`] keeps every message that was ever sent. Those that have neither arrived nor been lost are *fresh*.
+//! A [`Run`] keeps every message that was ever sent. Those that have neither arrived nor been lost are *in flight*.
 
 use super::recovery::failure::StuckReason;
 use super::recovery::run::{Family, Run, SentMessage, paxos_value};

@@ -82,7 +82,7 @@ impl WithheldVerdict {
 /// What keeps the findings from a verdict, as far as options can settle it.
 fn questions(findings: &Findings) -> Vec<Question> {
     match findings.conclusion() {
-        Conclusion::Disputed(dispute) => dispute.alternatives.iter().map(about_rival).collect(),
+        Conclusion::Disputed(dispute) => dispute.alternatives.iter().map(about_alternative).collect(),
         Conclusion::Ambiguous(Doubt::StatusColumnHoldsValues { heading, value }) => vec![Question {
             text: UiText::plain("linearizable.assume-values")
                 .with("name", quoted(heading))
@@ -103,9 +103,9 @@ fn questions(findings: &Findings) -> Vec<Question> {
     }
 }
 
-fn about_rival(rival: &Override) -> Question {
-    let answer = rival.opposite();
-    let about_status = match rival {
+fn about_alternative(alternative: &Override) -> Question {
+    let answer = alternative.opposite();
+    let about_status = match alternative {
         Override::Status(_, word, outcome) if !outcome.is_unknown() => Some(
             UiText::plain("linearizable.assume-status")
                 .with("word", quoted(word))
@@ -116,7 +116,8 @@ fn about_rival(rival: &Override) -> Question {
 
     let needs_command = about_status.is_some();
     let text = about_status.unwrap_or_else(|| UiText::plain("linearizable.assume-reading"));
-    let text = text.with("option", as_option(rival).as_typed()).with("other", as_option(&answer).as_typed());
+    let text =
+        text.with("option", as_option(alternative).as_typed()).with("other", as_option(&answer).as_typed());
     Question { text, answer, needs_command }
 }
 

@@ -8,7 +8,7 @@ use crate::tui::lab::{Lab, slide};
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-/// How far the lab's motion advances between two frames.
+/// How far the animation of the lab's messages advances between two frames.
 const LAB_FRAME: Duration = Duration::from_millis(25);
 /// How long a frame is shown. A class needs more time than the one who has pressed the key.
 const SLIDE_FRAME_MS: u64 = 80;

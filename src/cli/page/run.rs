@@ -97,11 +97,11 @@ pub fn sheet(
 
     // Of a trace, only the steps around the first wrong one are shown.
     let recording = if is_trace { session.setup().recording.clone() } else { None };
-    let focus = recording.as_deref().map(focus_step);
+    let wrong_step = recording.as_deref().map(step_of_interest);
     let mut max_commands = u64::MAX;
-    if let Some(focus) = focus {
-        skip_steps(&mut session, &mut lines, focus.saturating_sub(STEPS_BEFORE_WRONG + 1))?;
-        max_commands = STEPS_BEFORE_WRONG.min(focus) + STEPS_FROM_WRONG;
+    if let Some(wrong_step) = wrong_step {
+        skip_steps(&mut session, &mut lines, wrong_step.saturating_sub(STEPS_BEFORE_WRONG + 1))?;
+        max_commands = STEPS_BEFORE_WRONG.min(wrong_step) + STEPS_FROM_WRONG;
     }
 
     let mut deck = Deck {
@@ -141,7 +141,7 @@ fn title(script: &str, opening: &[String]) -> String {
 }
 
 /// The step of a trace that the page is about: the first wrong one, or the start if the trace is correct.
-fn focus_step(recording: &Recording) -> u64 {
+fn step_of_interest(recording: &Recording) -> u64 {
     recording.opening_step.map_or(0, |(wrong_step, _)| wrong_step)
 }
 
@@ -276,7 +276,7 @@ impl Deck<'_> {
     fn is_animated(&self, moment: MomentId) -> bool {
         match &self.recording {
             _ if self.is_handout => false,
-            Some(recording) => focus_step(recording) == moment as u64,
+            Some(recording) => step_of_interest(recording) == moment as u64,
             None => self.slides.len() <= MAX_ANIMATIONS,
         }
     }

@@ -4,9 +4,9 @@
 //! an ordinary sequence diagram, except that the step in which the change first makes a difference is marked, and that a
 //! server's step is contrasted with what the unchanged node would do.
 //!
-//! The `FailingRun` is the failing run. Its `AnnotatedRun` has a *scene* for each step, with what a server did and how
-//! that differs from the unchanged node. A *span* is the range of steps that one row covers. A *helper invariant* is
-//! one that the proof of the unchanged protocol uses, so violating it need not do harm.
+//! The [`AnnotatedRun`] of a [`FailingRun`] says for each step what a server did, and how that differs from the unchanged
+//! node. Each row covers a [`StepRange`]. A *helper invariant* is one that the proof of the unchanged protocol uses, so
+//! violating it need not do harm.
 
 use crate::cli::report::{Failure, stdout_columns};
 use crate::diagram::sequence::outline::{RowOutline, StepRange};
@@ -41,91 +41,91 @@ impl PrintableRun {
         ascii: bool,
         catalog: &'static MessageCatalog,
     ) -> Result<PrintableRun, Failure> {
-        let story = AnnotatedRun::of(finding)?;
+        let run = AnnotatedRun::of(finding)?;
         let session = Session::of_failing_run(finding)?;
         let total = finding.events.len() as u64;
-        let shown = steps_to_draw(finding, &story);
+        let shown = steps_to_draw(finding, &run);
 
-        let writer = Writer { finding, story: &story, history: session.history(), catalog };
+        let writer = Writer { finding, run: &run, history: session.history(), catalog };
         let outline = RowOutline::of(&Timeline::of(session.history()), 1..=shown);
         let mut reader = RowReader::new(session.history());
         let mut rows = Vec::new();
-        for span in writer.spans(&outline) {
-            rows.extend(writer.row(span, &mut reader));
+        for range in writer.ranges(&outline) {
+            rows.extend(writer.row(range, &mut reader));
         }
 
-        let lane_names = story.final_nodes.iter().map(|node| node.id.to_string()).collect();
+        let lane_names = run.final_nodes.iter().map(|node| node.id.to_string()).collect();
         Ok(PrintableRun {
             diagram: Sequence { lane_names, rows }.wrapped_text(stdout_columns(), ascii, catalog),
             hidden_steps: total - shown,
-            final_node_lines: final_state(&story.final_nodes, catalog),
+            final_node_lines: final_state(&run.final_nodes, catalog),
         })
     }
 }
 
 /// How many steps of a run are drawn. A run that is stuck ends in a long, futile recovery, of which the start is enough.
-fn steps_to_draw(finding: &FailingRun, story: &AnnotatedRun) -> u64 {
+fn steps_to_draw(finding: &FailingRun, run: &AnnotatedRun) -> u64 {
     let total = finding.events.len() as u64;
     let engine::Failure::Stuck { events_before_recovery: steps_before_recovery, .. } = finding.failure else {
         return total;
     };
 
     let to_show_recovery = steps_before_recovery as u64 + RECOVERY_STEPS;
-    let to_show_change = story.first_deviating_step.map_or(0, |step| step + STEPS_AFTER_CHANGE);
+    let to_show_change = run.first_deviating_step.map_or(0, |step| step + STEPS_AFTER_CHANGE);
     to_show_recovery.max(to_show_change).min(total)
 }
 
 /// Writes the rows of the diagram.
 struct Writer<'a> {
     finding: &'a FailingRun,
-    story: &'a AnnotatedRun,
+    run: &'a AnnotatedRun,
     history: &'a History,
     catalog: &'static MessageCatalog,
 }
 
 impl Writer<'_> {
     /// What happens in a step. Steps count from 1.
-    fn scene(&self, step: u64) -> &AnnotatedStep {
-        &self.story.steps[step as usize - 1]
+    fn annotated_step(&self, step: u64) -> &AnnotatedStep {
+        &self.run.steps[step as usize - 1]
     }
 
     fn is_drop(&self, step: u64) -> bool {
-        matches!(self.scene(step).step.event, Event::Drop(_))
+        matches!(self.annotated_step(step).step.event, Event::Drop(_))
     }
 
-    /// The steps that each row covers. The outline already folds idle heartbeats into one span.
-    fn spans(&self, outline: &RowOutline) -> Vec<StepRange> {
-        let mut spans: Vec<StepRange> = Vec::new();
-        for span in outline.step_ranges() {
-            // The step in which the change first acts needs a row of its own, so its span is unfolded.
-            let steps = span.first..=span.last;
-            if self.story.first_deviating_step.is_some_and(|step| steps.contains(&step)) {
-                spans.extend(steps.map(|step| StepRange { first: step, last: step }));
+    /// The steps that each row covers. The outline already folds idle heartbeats into one range.
+    fn ranges(&self, outline: &RowOutline) -> Vec<StepRange> {
+        let mut ranges: Vec<StepRange> = Vec::new();
+        for range in outline.step_ranges() {
+            // The step in which the change first acts needs a row of its own, so its range is unfolded.
+            let steps = range.first..=range.last;
+            if self.run.first_deviating_step.is_some_and(|step| steps.contains(&step)) {
+                ranges.extend(steps.map(|step| StepRange { first: step, last: step }));
                 continue;
             }
 
             // Consecutive drops share a row.
-            if let Some(previous) = spans.last_mut()
-                && (previous.first..=span.last).all(|step| self.is_drop(step))
+            if let Some(previous) = ranges.last_mut()
+                && (previous.first..=range.last).all(|step| self.is_drop(step))
             {
-                previous.last = span.last;
+                previous.last = range.last;
             } else {
-                spans.push(*span);
+                ranges.push(*range);
             }
         }
-        spans
+        ranges
     }
 
-    /// The ordinary row for a span, with its result rewritten for this report.
-    fn row(&self, span: StepRange, reader: &mut RowReader<'_>) -> Option<Row> {
-        let mut row = Row::of(span, reader, self.catalog)?;
+    /// The ordinary row for a range, with its result rewritten for this report.
+    fn row(&self, range: StepRange, reader: &mut RowReader<'_>) -> Option<Row> {
+        let mut row = Row::of(range, reader, self.catalog)?;
 
-        if span.first == span.last {
-            let scene = self.scene(span.first);
-            let result = self.replacement_result(scene).unwrap_or(row.result);
-            row.result = self.with_marks(result, scene);
-        } else if self.is_drop(span.first) {
-            let count = span.last - span.first + 1;
+        if range.first == range.last {
+            let annotated = self.annotated_step(range.first);
+            let result = self.replacement_result(annotated).unwrap_or(row.result);
+            row.result = self.with_marks(result, annotated);
+        } else if self.is_drop(range.first) {
+            let count = range.last - range.first + 1;
             row.event = RowEvent::ClusterWide;
             row.label = self.catalog.fill("what-if.messages", &[("count", count.into())]);
             row.result = self.catalog.get("what-if.dropped").into();
@@ -134,17 +134,17 @@ impl Writer<'_> {
     }
 
     /// The result of a step, if the ordinary one would be wrong.
-    fn replacement_result(&self, scene: &AnnotatedStep) -> Option<String> {
-        if let Some(actions) = &scene.actions {
-            return Some(self.describe_server_step(scene, actions));
+    fn replacement_result(&self, annotated: &AnnotatedStep) -> Option<String> {
+        if let Some(actions) = &annotated.actions {
+            return Some(self.describe_server_step(annotated, actions));
         }
-        if scene.step.violations.is_empty() {
+        if annotated.step.violations.is_empty() {
             return None;
         }
 
         // The ordinary result reports any violated guarantee of the unchanged protocol, but a changed protocol need
         // not keep them all. `with_marks` adds those that matter.
-        let moment = Timeline::of(self.history).moment_id(scene.step.number)?;
+        let moment = Timeline::of(self.history).moment_id(annotated.step.number)?;
         let mut description = StepDescriber::new(self.history).describe(moment)?;
         description.step.clear_violations();
         let plain_catalog = self.catalog.language.with_detail(false).catalog();
@@ -153,9 +153,9 @@ impl Writer<'_> {
     }
 
     /// What a server did in a step, and then how the unchanged node differs.
-    fn describe_server_step(&self, scene: &AnnotatedStep, actions: &[Action]) -> String {
-        let mentioned = actions_to_mention(scene, actions);
-        let key = match scene.step.event {
+    fn describe_server_step(&self, annotated: &AnnotatedStep, actions: &[Action]) -> String {
+        let mentioned = actions_to_mention(annotated, actions);
+        let key = match annotated.step.event {
             Event::Crash(_) if mentioned.is_empty() => "what-if.crashes",
             Event::Crash(_) => "what-if.crashes-and",
             Event::Restart(_) if mentioned.is_empty() => "what-if.restarts",
@@ -164,17 +164,17 @@ impl Writer<'_> {
             _ => "what-if.does",
         };
         let phrase = self.join_actions(&mentioned, VerbForm::Present);
-        let text =
-            self.catalog.format(&UiText::plain(key).with("node", scene.step.node).with("actions", phrase));
+        let sentence = UiText::plain(key).with("node", annotated.step.node).with("actions", phrase);
+        let text = self.catalog.format(&sentence);
 
-        if scene.difference.is_empty() { text } else { self.with_contrast(text, scene, &mentioned) }
+        if annotated.difference.is_empty() { text } else { self.with_contrast(text, annotated, &mentioned) }
     }
 
     /// Adds a clause such as "the unchanged node would not grant the vote" to a text about the `mentioned` actions.
-    fn with_contrast(&self, text: String, scene: &AnnotatedStep, mentioned: &[Action]) -> String {
-        let only_server = &scene.difference.extra_actions;
-        let only_unchanged = &scene.difference.omitted_actions;
-        let is_crash = matches!(scene.step.event, Event::Crash(_));
+    fn with_contrast(&self, text: String, annotated: &AnnotatedStep, mentioned: &[Action]) -> String {
+        let only_server = &annotated.difference.extra_actions;
+        let only_unchanged = &annotated.difference.omitted_actions;
+        let is_crash = matches!(annotated.step.event, Event::Crash(_));
         // If the text names exactly the server's extra actions, the clause need not repeat them.
         let text_names_extras = only_server == mentioned;
 
@@ -217,20 +217,20 @@ impl Writer<'_> {
 
     /// Marks a result if its step violates a helper invariant, is the first that the change affects, or ends the run
     /// with a violation.
-    fn with_marks(&self, mut text: String, scene: &AnnotatedStep) -> String {
+    fn with_marks(&self, mut text: String, annotated: &AnnotatedStep) -> String {
         let catalog = self.catalog;
-        for violation in &scene.step.violations {
+        for violation in &annotated.step.violations {
             if is_proof_invariant(violation.guarantee) {
                 let name = String::from(catalog.get(&format!("guarantee.{}.name", violation.guarantee)));
                 text = catalog.fill("what-if.with-note", &[("text", text.into()), ("name", name.into())]);
             }
         }
 
-        if self.story.first_deviating_step == Some(scene.step.number) {
+        if self.run.first_deviating_step == Some(annotated.step.number) {
             text = catalog.fill("what-if.change", &[("text", text.into())]);
         }
 
-        let is_last = scene.step.number == self.story.steps.len() as u64;
+        let is_last = annotated.step.number == self.run.steps.len() as u64;
         if is_last && let Some(guarantee) = self.finding.failure.name() {
             let name = catalog.format(&guarantee);
             text = catalog.fill("what-if.violation", &[("name", name.into()), ("text", text.into())]);
@@ -240,12 +240,12 @@ impl Writer<'_> {
 }
 
 /// The most important actions of a step, and those that the unchanged node would not take. In a crash, all of them.
-fn actions_to_mention(scene: &AnnotatedStep, actions: &[Action]) -> Vec<Action> {
+fn actions_to_mention(annotated: &AnnotatedStep, actions: &[Action]) -> Vec<Action> {
     let mut mentioned = actions.to_vec();
-    if !matches!(scene.step.event, Event::Crash(_)) {
+    if !matches!(annotated.step.event, Event::Crash(_)) {
         let heaviest = actions.iter().map(|action| action.weight).max();
         mentioned.retain(|action| {
-            Some(action.weight) == heaviest || scene.difference.extra_actions.contains(action)
+            Some(action.weight) == heaviest || annotated.difference.extra_actions.contains(action)
         });
     }
     mentioned

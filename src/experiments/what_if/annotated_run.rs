@@ -18,7 +18,7 @@ use crate::sim::{Simulation, Step};
 
 /// A failing run, prepared for a report.
 pub(crate) struct AnnotatedRun {
-    /// One scene for each event.
+    /// One for each event.
     pub steps: Vec<AnnotatedStep>,
     /// The number of the first step in which the change acts.
     pub first_deviating_step: Option<u64>,
@@ -26,7 +26,7 @@ pub(crate) struct AnnotatedRun {
     pub final_nodes: Vec<NodeFacts>,
 }
 
-/// One step of a story.
+/// One step of an [`AnnotatedRun`].
 pub(crate) struct AnnotatedStep {
     pub step: Step,
     /// What a server did, if the rules of the unchanged node do not describe it.
@@ -68,35 +68,35 @@ impl AnnotatedRun {
     /// Replays a finding.
     pub fn of(finding: &FailingRun) -> Result<AnnotatedRun, Diagnostic> {
         let mut sim = finding.setup.start()?;
-        let mut scenes = Vec::new();
+        let mut steps = Vec::new();
         for event in &finding.events {
-            scenes.push(AnnotatedStep::play(&mut *sim, event, finding)?);
+            steps.push(AnnotatedStep::play(&mut *sim, event, finding)?);
         }
-        drop_harmless_choices(&mut scenes);
+        drop_harmless_choices(&mut steps);
 
         // Correct servers keep different records too, so these are shown only if nothing else explains the run.
-        if !finding.fails_without_change && !scenes.iter().any(AnnotatedStep::shows_change) {
+        if !finding.fails_without_change && !steps.iter().any(AnnotatedStep::shows_change) {
             let family = Family::of(sim.profile());
-            scenes.iter_mut().for_each(|scene| scene.reveal_records(family));
+            steps.iter_mut().for_each(|annotated| annotated.reveal_records(family));
         }
 
-        let first_changed_scene = scenes.iter().find(|scene| scene.shows_change());
-        let first_deviating_step = first_changed_scene.map(|scene| scene.step.number);
-        Ok(AnnotatedRun { steps: scenes, first_deviating_step, final_nodes: sim.facts().nodes })
+        let first_changed = steps.iter().find(|annotated| annotated.shows_change());
+        let first_deviating_step = first_changed.map(|annotated| annotated.step.number);
+        Ok(AnnotatedRun { steps, first_deviating_step, final_nodes: sim.facts().nodes })
     }
 }
 
 /// Removes the differences that are mere choices, which correct servers make too. They stay only if they may be the
 /// change: nothing else differs in their step, and either that step breaks a rule or no step has a clearer difference.
-fn drop_harmless_choices(scenes: &mut [AnnotatedStep]) {
+fn drop_harmless_choices(steps: &mut [AnnotatedStep]) {
     let has_clear_change =
-        scenes.iter().any(|scene| scene.difference.is_more_than_choice() || scene.has_bug());
+        steps.iter().any(|annotated| annotated.difference.is_more_than_choice() || annotated.has_bug());
 
-    for scene in scenes {
+    for annotated in steps {
         let may_be_change =
-            !scene.difference.is_more_than_choice() && (scene.breaks_rule() || !has_clear_change);
+            !annotated.difference.is_more_than_choice() && (annotated.breaks_rule() || !has_clear_change);
         if !may_be_change {
-            scene.difference.ignore_choices();
+            annotated.difference.ignore_choices();
         }
     }
 }
@@ -112,22 +112,22 @@ impl AnnotatedStep {
         unchanged.set_program(None);
 
         let step = sim.apply(event, 0).map_err(Diagnostic::new)?;
-        let mut scene =
+        let mut annotated =
             AnnotatedStep { step, actions: None, difference: Difference::default(), unseen: None };
 
         if let Some(server) = &finding.setup.program
-            && let Some(node) = scene.step.node
+            && let Some(node) = annotated.step.node
             && server.runs_node(node)
-            && !scene.has_bug()
+            && !annotated.has_bug()
         {
             let unchanged_step = unchanged.apply(event, 0).map_err(Diagnostic::new)?;
             let family = Family::of(sim.profile());
             match event {
-                Event::Crash(_) => scene.record_losses(family),
-                _ => scene.compare(family, &unchanged_step),
+                Event::Crash(_) => annotated.record_losses(family),
+                _ => annotated.compare(family, &unchanged_step),
             }
         }
-        Ok(scene)
+        Ok(annotated)
     }
 
     /// Records whatever a server loses in a crash as the difference.

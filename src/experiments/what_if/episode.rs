@@ -159,8 +159,8 @@ impl Episode<'_> {
 
         match event {
             RandomEvent::FreshMessage => {
-                let fresh = self.find_messages(RUN_START, |message| message.is_in_flight);
-                self.deliver_one_of(&fresh).await;
+                let in_flight = self.find_messages(RUN_START, |message| message.is_in_flight);
+                self.deliver_one_of(&in_flight).await;
             }
             RandomEvent::AnyMessage => {
                 let messages = self.messages_since(RUN_START);

@@ -379,7 +379,7 @@ pub struct UntriedEventKind {
     pub text: UiText,
 }
 
-/// The features that at least one variant has.
+/// The kinds of events that at least one variant has.
 fn combined_features(variants: &[Variant]) -> EventKinds {
     let mut combined = EventKinds::default();
     for Variant { event_kinds, .. } in variants {

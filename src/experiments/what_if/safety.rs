@@ -36,7 +36,7 @@ const LARGE_WEIGHT: usize = 3;
 /// A variant in which a run has had a warning gets this many times its share of the runs.
 const SUSPICIOUS_WEIGHT: usize = 4;
 /// After a warning in one of the smallest clusters, the larger ones wait until this many steps are taken.
-const FOCUSED_STEPS: u64 = 50_000;
+const STEPS_FOR_SMALLEST_ONLY: u64 = 50_000;
 /// The chance in percent that a run continues with another episode.
 const CONTINUE_PERCENT: usize = 55;
 
@@ -203,7 +203,7 @@ impl<'a> Explorer<'a> {
     /// Starts a run in a random variant, usually as a branch of a saved run.
     fn start_run(&mut self, scope: Scope) {
         let variants = &self.shared.variants;
-        let scope = if self.is_focused_on_smallest() { Scope::SmallestClusters } else { scope };
+        let scope = if self.tries_only_smallest() { Scope::SmallestClusters } else { scope };
         let weights: Vec<usize> = (0..variants.len()).map(|variant| self.weight(variant, scope)).collect();
         let variant = self.rng.weighted_index(&weights);
 
@@ -213,9 +213,9 @@ impl<'a> Explorer<'a> {
     }
 
     /// Whether the larger clusters have to wait, because a violation in one of the smallest seems near.
-    fn is_focused_on_smallest(&self) -> bool {
+    fn tries_only_smallest(&self) -> bool {
         let mut corpora = self.corpora.iter().enumerate();
-        self.lanes.steps < FOCUSED_STEPS
+        self.lanes.steps < STEPS_FOR_SMALLEST_ONLY
             && corpora
                 .any(|(variant, corpus)| is_smallest(self.shared, variant) && corpus.has_near_violation())
     }

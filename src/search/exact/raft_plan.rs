@@ -91,7 +91,7 @@ pub(super) fn plan(goal: &[NodeGoal]) -> Option<Vec<Campaign>> {
             highest_term,
             allows_partial_copies,
             undone: Vec::new(),
-            dead_ends: BTreeMap::new(),
+            failed_states: BTreeMap::new(),
             states: 0,
         };
         search.run()
@@ -262,7 +262,7 @@ struct Search<'a> {
     /// The terms with a leader that have been undone, from the highest.
     undone: Vec<LeaderTerm<'a>>,
     /// For a term and the logs at its end, the most spare terms with which no plan was found.
-    dead_ends: BTreeMap<(u64, Vec<LogEnd>), usize>,
+    failed_states: BTreeMap<(u64, Vec<LogEnd>), usize>,
     states: usize,
 }
 
@@ -288,7 +288,9 @@ impl<'a> Search<'a> {
             return self.campaigns();
         }
         let state = (term, logs.iter().map(|log| end_of(log)).collect());
-        if self.states == MAX_STATES || self.dead_ends.get(&state).is_some_and(|most| *most >= spare_terms) {
+        if self.states == MAX_STATES
+            || self.failed_states.get(&state).is_some_and(|most| *most >= spare_terms)
+        {
             return None;
         }
         self.states += 1;
@@ -298,7 +300,7 @@ impl<'a> Search<'a> {
             None => self.undo_empty_term(term, logs, spare_terms),
         };
         if plan.is_none() {
-            self.dead_ends.insert(state, spare_terms);
+            self.failed_states.insert(state, spare_terms);
         }
         plan
     }

@@ -19,7 +19,7 @@ pub struct StateBuilder {
 
 /// A point in the building of a draft, to which [`StateBuilder::roll_back`] returns.
 #[derive(Clone, Copy)]
-pub struct Checkpoint {
+pub struct RollbackPoint {
     length: usize,
 }
 
@@ -89,14 +89,14 @@ impl StateBuilder {
     }
 
     #[inline]
-    pub fn checkpoint(&self) -> Checkpoint {
-        Checkpoint { length: self.row.len() }
+    pub fn rollback_point(&self) -> RollbackPoint {
+        RollbackPoint { length: self.row.len() }
     }
 
-    /// Removes the messages that have been added since a checkpoint.
+    /// Removes the messages that have been added since a point.
     #[inline]
-    pub fn roll_back(&mut self, checkpoint: Checkpoint) {
-        self.row.truncate(checkpoint.length);
+    pub fn roll_back(&mut self, point: RollbackPoint) {
+        self.row.truncate(point.length);
     }
 
     /// Counts one more move.

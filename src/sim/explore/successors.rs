@@ -213,7 +213,7 @@ impl<P: Protocol> MoveGenerator<P> {
     /// Emits successors for each subset of the superseded requests that may arrive late instead of being dropped.
     #[inline]
     fn emit_each_fate(&mut self, step: NodeStep<'_>, reply: Option<MessageNumber>) {
-        let without_late_messages = self.builder.checkpoint();
+        let without_late_messages = self.builder.rollback_point();
         let max_late = self.bounds.late_messages;
         let delayable =
             if max_late == Some(0) { 0 } else { self.superseded_requests.len().min(MAX_DELAYABLE) };

@@ -104,11 +104,8 @@ impl<P: Protocol> MoveGenerator<P> {
         let mut keys = [SortKey::default(); MAX_NODES as usize];
         for (index, host) in self.hosts(state).iter().enumerate() {
             let mut signature = known.host(*host).nameless_digest;
-            add_weighted(
-                &mut signature,
-                used.count(Counter::Timeouts { node_index: index }).into(),
-                SENDER_FACTOR,
-            );
+            let timeouts = used.count(Counter::Timeouts { node_index: index });
+            add_weighted(&mut signature, timeouts.into(), SENDER_FACTOR);
 
             let may_be_asked = has_requests_left && self.bounds.request_targets.contains(node_at(index));
             keys[index] = SortKey { may_be_asked, signature, index };

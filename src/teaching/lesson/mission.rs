@@ -17,7 +17,8 @@ pub(crate) mod solver;
 pub(crate) use progress::MissionProgress;
 
 impl Lesson {
-    /// Whether the task with this index is a mission. Its kind is then `Act`, and its conditions are ordered goals.
+    /// Whether the task with this index is a mission. It is then an [exercise](super::format::TaskKind::Exercise), and
+    /// its conditions are ordered goals.
     pub fn is_mission(&self, task: usize) -> bool {
         self.mission(task).is_some()
     }

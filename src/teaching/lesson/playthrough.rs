@@ -149,7 +149,7 @@ impl Playthrough {
         match since {
             StartPoint::BeforeFirstTask => self.start_state.as_ref(),
             StartPoint::AfterLastTask => self.state_after_tasks(lesson),
-            StartPoint::AfterTask { index: task } => self.played_tasks.get(task).map(PlayedTask::end_state),
+            StartPoint::AfterTask { index } => self.played_tasks.get(index).map(PlayedTask::end_state),
         }
     }
 

@@ -1,7 +1,7 @@
 //! A case: the state of a run just before an event at the learner's node, and a question about what the node does.
 //!
-//! A case practices one rule, and has a *trap*: a common mistake that it invites. Its *setting* is the kind of cluster,
-//! which supplies everything that depends on the protocol. Its *given state* is the table of what the node knows.
+//! A case practices one rule, and has a *trap*: a common mistake that it invites. Its [`ClusterKind`] supplies
+//! everything that depends on the protocol. Its *given state* is the table of what the node knows.
 //!
 //! This file has the texts of a case. The consequences of its answers are in [`wrong_answer`](super::wrong_answer).
 
@@ -314,7 +314,7 @@ impl PracticeCase {
             text.arguments.push(("from", sender.into()));
         }
 
-        // The setting's arguments come first, because some are shorter forms of the message's fields.
+        // The cluster's arguments come first, because some are shorter forms of the message's fields.
         text.arguments.extend((self.cluster_kind().text_arguments)(&view));
         if let Some(message) = &self.message {
             text.arguments.extend(message.fields());

@@ -77,15 +77,15 @@ impl<'a> Mistake<'a> {
     }
 
     /// The kind of cluster that has the question.
-    fn setting(&self) -> Option<&'static ClusterKind> {
-        let mut settings = CLUSTER_KINDS.iter().copied().filter(|setting| setting.protocol == self.protocol);
-        settings.find(|setting| setting.questions.iter().any(|question| question.name == self.question))
+    fn kind(&self) -> Option<&'static ClusterKind> {
+        let mut kinds = CLUSTER_KINDS.iter().copied().filter(|kind| kind.protocol == self.protocol);
+        kinds.find(|kind| kind.questions.iter().any(|question| question.name == self.question))
     }
 
     /// The first case of a run in which the mistake is possible.
     fn first_case(&self, seed: u64) -> Option<PracticeCase> {
         let mut first = None;
-        let result = visit_candidate_cases(self.setting()?, seed, &mut |candidate| {
+        let result = visit_candidate_cases(self.kind()?, seed, &mut |candidate| {
             if first.is_none() && self.is_possible_in(&candidate) {
                 first = Some(candidate);
             }

@@ -56,15 +56,15 @@ struct WrongAnswer {
 impl NightShift {
     /// Starts a shift and runs the cluster up to the first question. The same seed gives the same shift.
     pub fn new(seed: u64) -> Result<NightShift, Diagnostic> {
-        let setting = cluster_kind(RULE).ok_or_else(|| Diagnostic::from_key("practice.trouble.nothing"))?;
-        let mut setup = Setup::new(protocol(setting.protocol)?);
+        let kind = cluster_kind(RULE).ok_or_else(|| Diagnostic::from_key("practice.trouble.nothing"))?;
+        let mut setup = Setup::new(protocol(kind.protocol)?);
         setup.config.format = RUN_FORMAT;
         setup.config.nodes = NODES;
         setup.config.seed = seed;
 
         let mut rng = Rng::new(seed);
         let mut run = ExampleRun::start(setup)?;
-        let case = run_to_next_case(setting, &mut rng, &mut Vec::new(), &mut run);
+        let case = run_to_next_case(kind, &mut rng, &mut Vec::new(), &mut run);
         let case = case.ok_or_else(|| Diagnostic::from_key("practice.trouble.none"))?.into();
         Ok(NightShift {
             rng,
@@ -123,7 +123,7 @@ impl NightShift {
 
     /// The async version, which yields regularly for hosts without threads.
     pub(crate) async fn answer_async(mut self, index: usize) -> NightShift {
-        let setting = self.case.cluster_kind();
+        let kind = self.case.cluster_kind();
         let mut run = play_answer(&self.case, index);
         self.answered += 1;
 
@@ -136,17 +136,17 @@ impl NightShift {
         }
 
         // Run on to the next question, unless the harm has already happened.
-        let next_case = if run.satisfies(setting.harm_condition) {
+        let next_case = if run.satisfies(kind.harm_condition) {
             None
         } else {
-            run_to_next_case(setting, &mut self.rng, &mut self.planned, &mut run)
+            run_to_next_case(kind, &mut self.rng, &mut self.planned, &mut run)
         };
         self.is_over = next_case.is_none() || self.answered >= MESSAGES_PER_SHIFT;
         if let Some(next_case) = next_case {
             self.case = Arc::new(next_case);
         }
 
-        if run.satisfies(setting.harm_condition) {
+        if run.satisfies(kind.harm_condition) {
             // The animation begins at the wrong answer.
             let before_wrong_answer =
                 self.cause.as_ref().map_or(0, |cause| cause.case.run_before().history().cursor());
@@ -196,7 +196,7 @@ fn play_answer(case: &PracticeCase, index: usize) -> ExampleRun {
 
 /// Continues until the learner's node must answer. `None` if a guarantee is violated first.
 fn run_to_next_case(
-    setting: &'static ClusterKind,
+    kind: &'static ClusterKind,
     rng: &mut Rng,
     planned: &mut Vec<Event>,
     run: &mut ExampleRun,
@@ -204,13 +204,12 @@ fn run_to_next_case(
     let me = NodeId::new(LEARNER_NODE)?;
     for _ in 0..MAX_QUIET_EVENTS {
         let sim = run.session.cluster();
-        let Some(event) = planned.pop().or_else(|| next_event(rng, setting, sim)) else { continue };
+        let Some(event) = planned.pop().or_else(|| next_event(rng, kind, sim)) else { continue };
         if matches!(event, Event::Request(..)) && has_full_log(sim) {
             continue;
         }
 
-        if let Some(candidate) = random_runs::candidate_in_session(setting, &run.session, &event, me, LIMITS)
-        {
+        if let Some(candidate) = random_runs::candidate_in_session(kind, &run.session, &event, me, LIMITS) {
             return PracticeCase::new(candidate).ok();
         }
 
@@ -219,7 +218,7 @@ fn run_to_next_case(
         if !was_possible {
             planned.clear();
         }
-        if run.satisfies(setting.harm_condition) {
+        if run.satisfies(kind.harm_condition) {
             return None;
         }
     }
@@ -252,9 +251,9 @@ const DISTURBANCES: [(Disturbance, usize); 5] = [
 ];
 
 /// The next event. It is usually the scheduled one, so that there is a leader and clients get answers.
-fn next_event(rng: &mut Rng, setting: &ClusterKind, sim: &dyn Simulation) -> Option<Event> {
+fn next_event(rng: &mut Rng, kind: &ClusterKind, sim: &dyn Simulation) -> Option<Event> {
     let disturbance = match pick_weighted(rng, &DISTURBANCES) {
-        Disturbance::Request => (setting.random_request)(rng, sim),
+        Disturbance::Request => (kind.random_request)(rng, sim),
         Disturbance::DropOldestMessage => {
             sim.messages_in_flight().first().map(|oldest| Event::Drop(oldest.message.id()))
         }

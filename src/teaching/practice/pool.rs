@@ -112,8 +112,8 @@ pub(super) async fn find_question(rng: &mut Rng, rule: &str, trap: &str) -> Resu
 
 /// A case with this trap.
 pub(super) async fn find_case(rng: &mut Rng, rule: &str, trap: &str) -> Result<PracticeCase, Diagnostic> {
-    let setting = cluster_kind(rule).ok_or_else(|| Diagnostic::from_key("practice.trouble.nothing"))?;
-    find_cheapest(setting, rng, |candidate| if candidate.trap.name == trap { Some(IDEAL_COST) } else { None })
+    let kind = cluster_kind(rule).ok_or_else(|| Diagnostic::from_key("practice.trouble.nothing"))?;
+    find_cheapest(kind, rng, |candidate| if candidate.trap.name == trap { Some(IDEAL_COST) } else { None })
         .await
 }
 
@@ -138,7 +138,7 @@ pub(super) fn placeholder() -> Result<Arc<PracticeCase>, Diagnostic> {
 /// Plays random runs, and returns the case with the lowest cost, and among those the simplest. `cost_of` returns `None`
 /// for an unusable candidate. The search ends after a few ideal cases, or else after a number of runs.
 pub(super) async fn find_cheapest(
-    setting: &'static ClusterKind,
+    kind: &'static ClusterKind,
     rng: &mut Rng,
     cost_of: impl Fn(&CandidateCase) -> Option<usize>,
 ) -> Result<PracticeCase, Diagnostic> {
@@ -146,7 +146,7 @@ pub(super) async fn find_cheapest(
     let mut ideal_candidates = 0;
 
     for run in 1..=MAX_RUNS {
-        random_runs::visit_candidate_cases(setting, rng.next_u64(), &mut |candidate| {
+        random_runs::visit_candidate_cases(kind, rng.next_u64(), &mut |candidate| {
             if !candidate.matches_protocol {
                 return;
             }

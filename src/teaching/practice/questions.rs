@@ -93,20 +93,20 @@ impl ClusterKind {
 
 /// All kinds, grouped by protocol in the order in which their rules are added to a round.
 pub(crate) static CLUSTER_KINDS: &[&ClusterKind] = &[
-    &raft::SETTING,
+    &raft::CLUSTER_KIND,
     &reads::READS,
     &reads::MEMBERS,
-    &paxos::SETTING,
-    &multi_paxos::SETTING,
-    &two_phase_commit::SETTING,
+    &paxos::CLUSTER_KIND,
+    &multi_paxos::CLUSTER_KIND,
+    &two_phase_commit::CLUSTER_KIND,
     &two_phase_commit::OUTCOMES,
 ];
 
 /// The rules that a node of a protocol follows, in their order. With an empty name, those of all protocols.
 pub fn one_node_rules(protocol: &str) -> impl Iterator<Item = PracticeRule> {
-    let settings =
-        CLUSTER_KINDS.iter().filter(move |setting| protocol == ALL_PROTOCOLS || setting.protocol == protocol);
-    settings.flat_map(|setting| setting.practice_rules())
+    let kinds =
+        CLUSTER_KINDS.iter().filter(move |kind| protocol == ALL_PROTOCOLS || kind.protocol == protocol);
+    kinds.flat_map(|kind| kind.practice_rules())
 }
 
 /// Like [`one_node_rules`], with the rules about whole clusters and histories after those of each protocol. Their
@@ -124,12 +124,12 @@ pub fn one_node_rule(name: &str) -> Option<PracticeRule> {
 
 /// The kind of cluster for a rule.
 pub(crate) fn cluster_kind(rule: &str) -> Option<&'static ClusterKind> {
-    CLUSTER_KINDS.iter().copied().find(|setting| setting.rules.contains(&rule))
+    CLUSTER_KINDS.iter().copied().find(|kind| kind.rules.contains(&rule))
 }
 
 /// The names of a rule's traps.
 pub(crate) fn trap_names(rule: &str) -> impl Iterator<Item = &'static str> {
-    let questions = cluster_kind(rule).into_iter().flat_map(|setting| setting.questions);
+    let questions = cluster_kind(rule).into_iter().flat_map(|kind| kind.questions);
     let node_traps = questions.flat_map(|question| question.traps).filter(move |trap| trap.rule == rule);
     node_traps.map(|trap| trap.name).chain(cluster::traps(rule))
 }

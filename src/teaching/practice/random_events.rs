@@ -33,29 +33,29 @@ const EVENT_WEIGHTS: [(EventKind, usize); 7] = [
 ];
 
 /// A cluster with a random size, option and initial disks.
-pub(super) fn random_setup(setting: &ClusterKind, rng: &mut Rng, seed: u64) -> Result<Setup, Diagnostic> {
-    let mut setup = Setup::new(protocol(setting.protocol)?);
-    setup.config.nodes = rng.pick(setting.cluster_sizes).copied().unwrap_or(3);
+pub(super) fn random_setup(kind: &ClusterKind, rng: &mut Rng, seed: u64) -> Result<Setup, Diagnostic> {
+    let mut setup = Setup::new(protocol(kind.protocol)?);
+    setup.config.nodes = rng.pick(kind.cluster_sizes).copied().unwrap_or(3);
     setup.config.seed = seed;
     setup.config.format = RUN_FORMAT;
-    if let Some(option) = rng.pick(setting.options)
+    if let Some(option) = rng.pick(kind.options)
         && *option != NO_OPTION
     {
         setup.set("option", option)?;
     }
-    setup.given_state = (setting.initial_disks)(rng, setup.config.nodes);
+    setup.given_state = (kind.initial_disks)(rng, setup.config.nodes);
     Ok(setup)
 }
 
 /// A random next event, which is usually a delivery.
 pub(super) fn random_event(
     rng: &mut Rng,
-    setting: &ClusterKind,
+    kind: &ClusterKind,
     sim: &dyn Simulation,
     flights: &[AnyInFlight],
 ) -> Option<Event> {
     let event = match pick_weighted(rng, &EVENT_WEIGHTS) {
-        EventKind::Request => (setting.random_request)(rng, sim),
+        EventKind::Request => (kind.random_request)(rng, sim),
         EventKind::Timeout => random_timeout(rng, sim),
         EventKind::Drop => random_message(rng, flights).map(Event::Drop),
         EventKind::Duplicate => random_message(rng, flights).map(Event::Duplicate),
@@ -63,18 +63,18 @@ pub(super) fn random_event(
         EventKind::Restart => first_node_down(sim).map(Event::Restart),
         EventKind::Deliver => random_message(rng, flights).map(Event::Deliver),
     };
-    event.or_else(|| request_or_timeout(rng, setting, sim))
+    event.or_else(|| request_or_timeout(rng, kind, sim))
 }
 
 /// Keeps a run going when the chosen kind of event is impossible. If both a request and a timeout are possible, they
 /// are equally likely.
-fn request_or_timeout(rng: &mut Rng, setting: &ClusterKind, sim: &dyn Simulation) -> Option<Event> {
-    if let Some(request) = (setting.random_request)(rng, sim)
+fn request_or_timeout(rng: &mut Rng, kind: &ClusterKind, sim: &dyn Simulation) -> Option<Event> {
+    if let Some(request) = (kind.random_request)(rng, sim)
         && rng.below(2) == 0
     {
         return Some(request);
     }
-    random_timeout(rng, sim).or_else(|| (setting.random_request)(rng, sim))
+    random_timeout(rng, sim).or_else(|| (kind.random_request)(rng, sim))
 }
 
 /// The oldest message in flight, or one time in three any of them.

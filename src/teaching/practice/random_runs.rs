@@ -1,7 +1,7 @@
 //! Finds candidates for cases in random runs of small clusters.
 //!
 //! A *case* asks the learner how one node handles an event. It needs a state that sets a *trap*, which means that the
-//! state invites a common mistake. A *setting* is a kind of cluster, with the questions that can be asked about it.
+//! state invites a common mistake. Each [`ClusterKind`] has the questions that can be asked about it.
 //!
 //! A run starts with empty disks, with disks that a real run could have left, or in a [scenario](super::scenarios).
 //! It continues with [random events](super::random_events). The scheduler is not used, so a list of events
@@ -72,15 +72,15 @@ pub(super) fn starts_from_scenario(rng: &mut Rng) -> bool {
 
 /// Plays a run, and calls `visit` for each possible case.
 pub(crate) fn visit_candidate_cases(
-    setting: &'static ClusterKind,
+    kind: &'static ClusterKind,
     seed: u64,
     visit: &mut dyn FnMut(CandidateCase),
 ) -> Result<(), Diagnostic> {
     let mut rng = Rng::new(seed);
-    let scenario = if starts_from_scenario(&mut rng) { scenarios::draw(&mut rng, setting) } else { None };
+    let scenario = if starts_from_scenario(&mut rng) { scenarios::draw(&mut rng, kind) } else { None };
     let Scenario { setup, events: opening } = match scenario {
         Some(scenario) => scenario,
-        None => Scenario { setup: random_setup(setting, &mut rng, seed)?, events: Vec::new() },
+        None => Scenario { setup: random_setup(kind, &mut rng, seed)?, events: Vec::new() },
     };
 
     let mut sim = setup.start()?;
@@ -93,11 +93,11 @@ pub(crate) fn visit_candidate_cases(
 
     for _ in 0..EVENTS_PER_RUN {
         let flights = sim.messages_in_flight();
-        let Some(event) = random_event(&mut rng, setting, &*sim, &flights) else { break };
-        let questions = applicable_questions(setting, &*sim, &event, &flights, DEFAULT_LIMITS);
+        let Some(event) = random_event(&mut rng, kind, &*sim, &flights) else { break };
+        let questions = applicable_questions(kind, &*sim, &event, &flights, DEFAULT_LIMITS);
         let Ok(step) = sim.apply(&event, sim.time()) else { continue };
 
-        if !setting.uses_unknowable_rule(&step) {
+        if !kind.uses_unknowable_rule(&step) {
             for question in questions {
                 visit(question.into_candidate(&setup, events.clone(), &event, &step));
             }
@@ -109,7 +109,7 @@ pub(crate) fn visit_candidate_cases(
 
 /// A question to the node `me` about the next event of a session, if one applies and agrees with the protocol.
 pub(super) fn candidate_in_session(
-    setting: &'static ClusterKind,
+    kind: &'static ClusterKind,
     session: &Session,
     event: &Event,
     me: NodeId,
@@ -117,13 +117,13 @@ pub(super) fn candidate_in_session(
 ) -> Option<CandidateCase> {
     let sim = session.cluster();
     let question =
-        applicable_questions(setting, sim, event, &sim.messages_in_flight(), limits).into_iter().next()?;
+        applicable_questions(kind, sim, event, &sim.messages_in_flight(), limits).into_iter().next()?;
     if question.me.id != me {
         return None;
     }
 
     let step = sim.fork().apply(event, sim.time()).ok()?;
-    if setting.uses_unknowable_rule(&step) {
+    if kind.uses_unknowable_rule(&step) {
         return None;
     }
 
@@ -135,7 +135,7 @@ pub(super) fn candidate_in_session(
 
 /// A question and trap that apply to an event, before the protocol's step is known.
 struct ApplicableQuestion {
-    setting: &'static ClusterKind,
+    kind: &'static ClusterKind,
     /// The node before the event.
     me: NodeFacts,
     question: &'static PracticeQuestion,
@@ -155,7 +155,7 @@ impl ApplicableQuestion {
         let node_count = usize::from(setup.config.nodes);
         let view = NodeView { node: &self.me, event, message: step.message.as_deref(), node_count };
         CandidateCase {
-            cluster_kind: self.setting,
+            cluster_kind: self.kind,
             setup: setup.clone(),
             earlier_events,
             event: event.clone(),
@@ -202,7 +202,7 @@ impl Arrival {
 
 /// The questions about an event before it happens, once for each of their traps that is set.
 fn applicable_questions(
-    setting: &'static ClusterKind,
+    kind: &'static ClusterKind,
     sim: &dyn Simulation,
     event: &Event,
     flights: &[AnyInFlight],
@@ -210,7 +210,7 @@ fn applicable_questions(
 ) -> Vec<ApplicableQuestion> {
     // Reading the nodes is slow, so the cheap checks come first.
     let Some(Arrival { node, message, about }) = Arrival::new(event, flights) else { return Vec::new() };
-    if !setting.questions.iter().any(|question| question.event_kind == about) {
+    if !kind.questions.iter().any(|question| question.event_kind == about) {
         return Vec::new();
     }
 
@@ -223,17 +223,10 @@ fn applicable_questions(
     let node_count = usize::from(sim.config().nodes);
     let view = NodeView { node: &me, event, message: message.as_deref(), node_count };
     let mut applicable = Vec::new();
-    for question in setting.questions.iter().filter(|question| question.applies(about, &view)) {
+    for question in kind.questions.iter().filter(|question| question.applies(about, &view)) {
         let Some(right) = question.right_answer(&view) else { continue };
         for trap in question.active_traps(&view, right) {
-            applicable.push(ApplicableQuestion {
-                setting,
-                me: me.clone(),
-                question,
-                trap,
-                right,
-                complexity,
-            });
+            applicable.push(ApplicableQuestion { kind, me: me.clone(), question, trap, right, complexity });
         }
     }
     applicable

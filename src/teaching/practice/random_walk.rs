@@ -32,14 +32,14 @@ pub(crate) fn walk(
     seed: u64,
     visit: &mut dyn FnMut(&ObservedStep<'_>),
 ) -> Result<(), Diagnostic> {
-    let setting = first_setting(protocol)?;
+    let kind = basic_cluster_kind(protocol)?;
     let mut rng = Rng::new(seed);
-    let setup = random_setup(setting, &mut rng, seed)?;
+    let setup = random_setup(kind, &mut rng, seed)?;
     let mut sim = setup.start()?;
-    let mut observer = Observer { setting, setup: &setup, events: Vec::new(), visit };
+    let mut observer = Observer { kind, setup: &setup, events: Vec::new(), visit };
 
     for _ in 0..EVENTS_PER_RUN {
-        let Some(event) = random_event(&mut rng, setting, &*sim, &sim.messages_in_flight()) else { break };
+        let Some(event) = random_event(&mut rng, kind, &*sim, &sim.messages_in_flight()) else { break };
         let before = sim.fork();
 
         // Clients do not always ask the leader, so each request is also tried at a random node, outside the run.
@@ -63,9 +63,9 @@ pub(crate) fn walk_session(
     visit: &mut dyn FnMut(&ObservedStep<'_>),
 ) -> Result<(), Diagnostic> {
     let setup = session.setup();
-    let setting = first_setting(setup.profile().name)?;
+    let kind = basic_cluster_kind(setup.profile().name)?;
     let mut sim = setup.start()?;
-    let mut observer = Observer { setting, setup, events: Vec::new(), visit };
+    let mut observer = Observer { kind, setup, events: Vec::new(), visit };
 
     let history = session.history();
     for moment in history.moments_to(history.cursor()) {
@@ -78,14 +78,14 @@ pub(crate) fn walk_session(
 }
 
 /// The basic kind of cluster for a protocol.
-fn first_setting(protocol: &str) -> Result<&'static ClusterKind, Diagnostic> {
-    let setting = CLUSTER_KINDS.iter().copied().find(|setting| setting.protocol == protocol);
-    setting.ok_or_else(|| Diagnostic::from_key("practice.trouble.nothing"))
+fn basic_cluster_kind(protocol: &str) -> Result<&'static ClusterKind, Diagnostic> {
+    let kind = CLUSTER_KINDS.iter().copied().find(|kind| kind.protocol == protocol);
+    kind.ok_or_else(|| Diagnostic::from_key("practice.trouble.nothing"))
 }
 
 /// Passes the steps of one run to a visitor.
 struct Observer<'a> {
-    setting: &'static ClusterKind,
+    kind: &'static ClusterKind,
     setup: &'a Setup,
     /// The events so far.
     events: Vec<Event>,
@@ -102,7 +102,7 @@ impl Observer<'_> {
         let view = NodeView { node: &me, event, message: step.message.as_deref(), node_count };
 
         let mut traps = Vec::new();
-        for question in self.setting.questions {
+        for question in self.kind.questions {
             if question.applies(arrival.about, &view) {
                 traps.extend(question.traps.iter().filter(|trap| (trap.applies_when)(&view)));
             }

@@ -49,10 +49,10 @@ pub(super) struct Scenario {
 }
 
 /// A random prefix of a random scenario for this kind of cluster. `None` if no suitable one is found.
-pub(super) fn draw(rng: &mut Rng, setting: &ClusterKind) -> Option<Scenario> {
+pub(super) fn draw(rng: &mut Rng, kind: &ClusterKind) -> Option<Scenario> {
     let stored = (0..MAX_ATTEMPTS).find_map(|_| {
         let number = rng.below(FILE.numbers);
-        FILE.scenarios.iter().find(|stored| stored.number == number && stored.suits(setting))
+        FILE.scenarios.iter().find(|stored| stored.number == number && stored.suits(kind))
     })?;
     let length = 1 + rng.below(stored.events.len());
     let mut scenario = stored.prefix(length).expect("a test reads every scenario");
@@ -65,10 +65,10 @@ pub(super) fn draw(rng: &mut Rng, setting: &ClusterKind) -> Option<Scenario> {
 }
 
 impl StoredScenario {
-    fn suits(&self, setting: &ClusterKind) -> bool {
-        self.protocol == setting.protocol
-            && setting.options.contains(&NO_OPTION)
-            && setting.cluster_sizes.contains(&self.nodes)
+    fn suits(&self, kind: &ClusterKind) -> bool {
+        self.protocol == kind.protocol
+            && kind.options.contains(&NO_OPTION)
+            && kind.cluster_sizes.contains(&self.nodes)
     }
 
     /// The scenario with its first `length` events, or `None` if the file has a mistake.

@@ -17,13 +17,13 @@ use crate::util::tasks::block_on;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Plays this many runs of each setting, and counts the traps.
+/// Plays this many runs of each kind of cluster, and counts the traps.
 fn count_traps(runs: u64) -> BTreeMap<&'static str, usize> {
     let mut traps = BTreeMap::new();
-    for setting in CLUSTER_KINDS {
+    for kind in CLUSTER_KINDS {
         for seed in 0..runs {
-            visit_candidate_cases(setting, seed, &mut |candidate| {
-                assert!(candidate.matches_protocol, "{}, seed {seed}: {candidate:#?}", setting.protocol);
+            visit_candidate_cases(kind, seed, &mut |candidate| {
+                assert!(candidate.matches_protocol, "{}, seed {seed}: {candidate:#?}", kind.protocol);
                 *traps.entry(candidate.trap.name).or_insert(0) += 1;
             })
             .unwrap();
@@ -33,9 +33,7 @@ fn count_traps(runs: u64) -> BTreeMap<&'static str, usize> {
 }
 
 fn questions() -> impl Iterator<Item = (&'static str, &'static PracticeQuestion)> {
-    CLUSTER_KINDS
-        .iter()
-        .flat_map(|setting| setting.questions.iter().map(|question| (setting.protocol, *question)))
+    CLUSTER_KINDS.iter().flat_map(|kind| kind.questions.iter().map(|question| (kind.protocol, *question)))
 }
 
 #[test]
@@ -64,11 +62,11 @@ fn the_true_answer_is_what_the_protocol_does_in_a_few_runs() {
 #[test]
 fn traps_and_answers_name_existing_rules_and_bugs() {
     let mut names = BTreeSet::new();
-    for setting in CLUSTER_KINDS {
-        let profile = protocol(setting.protocol).unwrap().profile;
-        for question in setting.questions {
+    for kind in CLUSTER_KINDS {
+        let profile = protocol(kind.protocol).unwrap().profile;
+        for question in kind.questions {
             for trap in question.traps {
-                assert!(setting.rules.contains(&trap.rule), "{}: {} is no rule", trap.name, trap.rule);
+                assert!(kind.rules.contains(&trap.rule), "{}: {} is no rule", trap.name, trap.rule);
                 assert!(names.insert(trap.name), "two traps are called {}", trap.name);
             }
             for answer in question.answers {
@@ -115,7 +113,7 @@ fn is_unused(key: &str, used: &BTreeSet<String>) -> bool {
         return false;
     };
     let is_from_tables = matches!(section, "rule" | "purpose" | "trap")
-        || CLUSTER_KINDS.iter().any(|setting| setting.protocol == section);
+        || CLUSTER_KINDS.iter().any(|kind| kind.protocol == section);
     let is_optional = name.starts_with("message-") || name.starts_with("keep-");
 
     // An explanation is used if its answer is.
@@ -306,18 +304,17 @@ fn write_rows(best_runs: &BTreeMap<String, BestRun>) -> String {
     rows
 }
 
-/// Whether a setting can have rows that begin with `only`.
-fn is_selected(setting: &ClusterKind, only: &str) -> bool {
-    let mut names =
-        setting.questions.iter().map(|question| format!("{} {}", setting.protocol, question.name));
+/// Whether a kind of cluster can have rows that begin with `only`.
+fn is_selected(kind: &ClusterKind, only: &str) -> bool {
+    let mut names = kind.questions.iter().map(|question| format!("{} {}", kind.protocol, question.name));
     names.any(|name| name.starts_with(only) || only.starts_with(&name))
 }
 
 /// The first candidate of a run for each question and right answer.
-fn first_candidates(setting: &'static ClusterKind, seed: u64) -> Vec<CandidateCase> {
+fn first_candidates(kind: &'static ClusterKind, seed: u64) -> Vec<CandidateCase> {
     let mut seen = BTreeSet::new();
     let mut candidates = Vec::new();
-    visit_candidate_cases(setting, seed, &mut |candidate| {
+    visit_candidate_cases(kind, seed, &mut |candidate| {
         if seen.insert((candidate.question.name, candidate.correct_index)) {
             candidates.push(candidate);
         }
@@ -336,7 +333,7 @@ fn possible_mistakes(candidate: &CandidateCase) -> Vec<Mistake<'static>> {
 }
 
 #[test]
-#[ignore = "minutes: it looks for the stories of harmful-cases.txt, and writes them if UPDATE_GOLDENFILES is set"]
+#[ignore = "minutes: it looks for the runs of harmful-cases.txt, and writes them if UPDATE_GOLDENFILES is set"]
 fn heavy_elsewhere_is_found_again() {
     let only = std::env::var("ONLY").unwrap_or_default();
     let runs = number("RUNS", 300) as u64;
@@ -344,8 +341,8 @@ fn heavy_elsewhere_is_found_again() {
     let mut best_runs: BTreeMap<String, BestRun> = BTreeMap::new();
 
     for seed in (0..runs).filter(|seed| !starts_from_scenario(&mut Rng::new(*seed))) {
-        let settings = CLUSTER_KINDS.iter().filter(|setting| is_selected(setting, &only));
-        for candidate in settings.flat_map(|setting| first_candidates(setting, seed)) {
+        let kinds = CLUSTER_KINDS.iter().filter(|kind| is_selected(kind, &only));
+        for candidate in kinds.flat_map(|kind| first_candidates(kind, seed)) {
             let mut mistakes = possible_mistakes(&candidate);
             mistakes.retain(|mistake| {
                 let name = row_name(*mistake);

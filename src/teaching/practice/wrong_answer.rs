@@ -80,29 +80,29 @@ async fn consequence_of(case: &PracticeCase, effect: AnswerEffect, max_states: u
 
 /// The events that lead from the wrong answer to harm, if any are found. They are empty if the harm is already done.
 async fn events_to_harm(
-    setting: &ClusterKind,
+    kind: &ClusterKind,
     effect: AnswerEffect,
     example: &ExampleRun,
     max_states: u64,
 ) -> Option<Vec<Event>> {
-    if setting.immediate_harm_condition.is_some_and(|harm| example.satisfies(harm)) {
+    if kind.immediate_harm_condition.is_some_and(|harm| example.satisfies(harm)) {
         return Some(Vec::new());
     }
-    if !can_harm(setting, effect) {
+    if !can_harm(kind, effect) {
         return None;
     }
-    search_for_harm(&example.session, setting.harm_condition, max_states).await
+    search_for_harm(&example.session, kind.harm_condition, max_states).await
 }
 
 /// The consequence of an answer after which these events do harm.
-fn harmful(mut example: ExampleRun, events: &[Event], setting: &ClusterKind) -> Consequence {
+fn harmful(mut example: ExampleRun, events: &[Event], kind: &ClusterKind) -> Consequence {
     let replayed = example.act_all(events);
     debug_assert!(replayed.is_some(), "what a search has found can be played");
 
     // Some harm, such as a negative balance, violates no guarantee, so the run has no sentence for it.
     let sentences = &mut example.sentences;
     if sentences.is_empty() {
-        sentences.push(UiText::plain(format!("practice.harm.{}", setting.protocol)));
+        sentences.push(UiText::plain(format!("practice.harm.{}", kind.protocol)));
     }
     Consequence::Harm(Box::new(example))
 }
@@ -157,19 +157,19 @@ fn measure_delay(
 }
 
 /// Whether the answer can violate a guarantee. Ignoring a message cannot, because the network could have dropped it.
-pub(super) fn can_harm(setting: &ClusterKind, effect: AnswerEffect) -> bool {
+pub(super) fn can_harm(kind: &ClusterKind, effect: AnswerEffect) -> bool {
     match effect {
         AnswerEffect::SameAsCorrect | AnswerEffect::IgnoresEvent | AnswerEffect::OnlyDescribed(_) => false,
         AnswerEffect::WithBugs(bugs) | AnswerEffect::LosesData(bugs) => {
-            bugs.iter().any(|bug| has_counterexample(setting, bug))
+            bugs.iter().any(|bug| has_counterexample(kind, bug))
         }
         AnswerEffect::NotPersisted => true,
     }
 }
 
 /// Whether an injected bug is known to violate a guarantee in some run.
-fn has_counterexample(setting: &ClusterKind, bug: &InjectedBug) -> bool {
-    let Ok(entry) = protocol(setting.protocol) else { return false };
+fn has_counterexample(kind: &ClusterKind, bug: &InjectedBug) -> bool {
+    let Ok(entry) = protocol(kind.protocol) else { return false };
     entry.profile.counterexamples_of(bug).next().is_some()
 }
 

@@ -29,7 +29,7 @@ impl Override {
         Some(Override::Status(kind, word.trim().into(), Outcome::of_meaning(meaning.trim())?))
     }
 
-    /// The option that rules out this one as a rival.
+    /// The option that rules out this one as an alternative reading.
     pub(crate) fn opposite(&self) -> Override {
         match self.clone() {
             Override::Column(heading, CellRole::Duration) => Override::Column(heading, CellRole::End),

@@ -373,10 +373,8 @@ fn read_wall_time(word: &str) -> Option<(ExactTime, TimeFormat)> {
     if fraction.is_empty()
         && let Some((time, clock)) = read_iso_time(word)
     {
-        return Some((
-            ExactTime { spelling: Spelling::TwoParts { count: 60 * first + second }, ..time },
-            clock,
-        ));
+        let spelling = Spelling::TwoParts { count: 60 * first + second };
+        return Some((ExactTime { spelling, ..time }, clock));
     }
 
     // ISO 8601 would read a fraction of a minute, but stopwatches and spreadsheets mean seconds.
@@ -466,7 +464,7 @@ fn read_plain_number(word: &str) -> Option<ExactTime> {
     if word.is_empty() { None } else { ExactTime::new(digits.into(), decimals) }
 }
 
-/// Gives each operation the times of its span, all with the same decimal places. `text` is where they were read.
+/// Gives each operation its [`OperationTimes`], all with the same decimal places. `text` is where they were read.
 pub(super) fn align<'a>(
     operations: &mut [Operation],
     spans: &mut [OperationTimes],

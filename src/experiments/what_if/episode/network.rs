@@ -2,7 +2,7 @@
 //! late, twice or never.
 //!
 //! A message is referred to by its index among all messages that the run has sent, and its *cause* is the index of the
-//! event that sent it. It is *fresh* until it arrives or is lost, but it can be delivered even after that. Such a
+//! event that sent it. It is *in flight* until it arrives or is lost, but it can be delivered even after that. Such a
 //! delivery out of turn is a *stray* message.
 
 use super::{Episode, RECENT_MESSAGES, RUN_START};

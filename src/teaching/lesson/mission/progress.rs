@@ -8,7 +8,8 @@
 //! Such a goal asks for a second *ending*. If the mission allows any order, that ending is watched from the start, and
 //! may be reached *early*.
 //!
-//! A *played* move is one that synod made for the learner. A win earns no credit if one has led to any of its endings.
+//! An *autoplayed* move is one that synod made for the learner. A win earns no credit if one has led to any of its
+//! endings.
 
 use crate::expr::ExprMemory;
 use crate::model::Facts;

@@ -34,7 +34,7 @@ impl NodesByRole {
         NodesByRole(nodes.iter().map(|node| node.id).collect())
     }
 
-    /// The node that has the same place in another cast.
+    /// The node that has the same place in another order.
     fn counterpart(&self, node: NodeId, other: &NodesByRole) -> NodeId {
         let place = self.0.iter().position(|own| *own == node);
         place.and_then(|place| other.0.get(place)).copied().unwrap_or(node)
@@ -45,8 +45,8 @@ impl NodesByRole {
 #[derive(Clone, Default)]
 pub(super) struct Solution {
     pub script: Script,
-    /// The cast before each command.
-    casts: Vec<NodesByRole>,
+    /// The nodes in the order of their roles before each command.
+    roles: Vec<NodesByRole>,
 }
 
 impl Solution {
@@ -102,10 +102,10 @@ impl Solution {
     }
 
     /// Adds a command, unless it would repeat a `settle`.
-    fn push(&mut self, command: ScriptCommand, cast: impl FnOnce() -> NodesByRole) {
+    fn push(&mut self, command: ScriptCommand, roles: impl FnOnce() -> NodesByRole) {
         if command != ScriptCommand::Settle || self.script.last() != Some(&command) {
             self.script.push(command);
-            self.casts.push(cast());
+            self.roles.push(roles());
         }
     }
 
@@ -116,22 +116,22 @@ impl Solution {
         }
 
         let mut solution = Solution::default();
-        for (command, cast) in self.script.iter().zip(&self.casts) {
-            solution.push(all_arriving(command), || cast.clone());
+        for (command, roles) in self.script.iter().zip(&self.roles) {
+            solution.push(all_arriving(command), || roles.clone());
         }
         Some(solution)
     }
 
     /// The solution twice in a row.
     pub fn repeated_twice(&self) -> Solution {
-        Solution { script: [self.script.as_slice(); 2].concat(), casts: [self.casts.as_slice(); 2].concat() }
+        Solution { script: [self.script.as_slice(); 2].concat(), roles: [self.roles.as_slice(); 2].concat() }
     }
 
     /// The commands from this index on, with the learner's nodes in the roles of the author's.
     pub fn suffix_for_learner_nodes(&self, first: usize, learner: &NodesByRole) -> Script {
         let mut suffix = self.script[first..].to_vec();
         for command in &mut suffix {
-            rename_nodes(command, |node| self.casts[first].counterpart(node, learner));
+            rename_nodes(command, |node| self.roles[first].counterpart(node, learner));
         }
         suffix
     }

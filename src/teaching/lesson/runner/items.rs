@@ -1,15 +1,8 @@
-//! The text of a page as [items](SheetItem) for the screen: paragraphs, options and conditions, each with its role.
+//! The text of a page as [items](SheetItem) for the screen: paragraphs, options and conditions, each with its
+//! [role](TextRole).
 //!
 //! [`sheet`](crate::teaching::lesson::sheet) wraps the items into rows. Front ends that only print text use
 //! [`Runner::text`] instead.
-//!
-//! An item's role is its [`TextRole`]:
-//!
-//! - `Important` is a question or a heading, `Explanation` prose, `Earlier` gray text from before, and `Conclusion` a
-//!   conclusion.
-//! - `OpenOption` is an option that can be chosen. After the answer, an option is the learner's `Answer`, the `Right`
-//!   one, or `OtherOption`.
-//! - `Condition` is a condition that an exercise asks the learner to reach.
 
 use super::{Page, Runner};
 use crate::i18n::Language;

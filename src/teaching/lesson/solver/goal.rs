@@ -99,7 +99,7 @@ impl SearchGoal for Exercise {
         Some(request_value(&self.lesson, self.task(), node))
     }
 
-    fn dead_end_index(&self) -> Option<usize> {
+    fn pruning_index(&self) -> Option<usize> {
         Some(SPOILED)
     }
 

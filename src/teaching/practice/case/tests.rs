@@ -99,13 +99,13 @@ fn false_claims(case: &PracticeCase) -> Vec<(&'static str, String)> {
     found
 }
 
-/// Checks every case in this many runs of each setting.
+/// Checks every case in this many runs of each kind of cluster.
 fn check_keys(runs: u64) {
     let mut faults = BTreeMap::new();
     let mut answers_by_takeaway: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
-    for setting in CLUSTER_KINDS {
+    for kind in CLUSTER_KINDS {
         for seed in 0..runs {
-            visit_candidate_cases(setting, seed, &mut |candidate| {
+            visit_candidate_cases(kind, seed, &mut |candidate| {
                 let (trap, right) = (candidate.trap, candidate.right_answer());
                 answers_by_takeaway.entry(trap.name).or_default().insert(right.name);
 

@@ -23,7 +23,7 @@ use slots::{
     is_only_next, is_outbid, is_preparing, leads, open_slot, own_proposals, slot,
 };
 
-pub(super) static SETTING: ClusterKind = ClusterKind {
+pub(super) static CLUSTER_KIND: ClusterKind = ClusterKind {
     protocol: "multi-paxos",
     rules: &["all-slots", "stable-leader", "slot-order", "takeover"],
     cluster_sizes: &[3],

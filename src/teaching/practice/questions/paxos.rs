@@ -24,7 +24,7 @@ use conditions::*;
 /// The values that clients propose.
 const VALUES: [&str; 3] = ["Momo", "Kiki", "Luna"];
 
-pub(super) static SETTING: ClusterKind = ClusterKind {
+pub(super) static CLUSTER_KIND: ClusterKind = ClusterKind {
     protocol: "paxos",
     rules: &["promises", "accepts", "adopts", "counts"],
     cluster_sizes: &[3, 5],

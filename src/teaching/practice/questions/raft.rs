@@ -23,7 +23,7 @@ pub(super) use table::{fill_given_state, text_arguments};
 pub(super) const HARM: &str = "'election_safety' in violated or 'leader_completeness' in violated \
     or 'state_machine_safety' in violated or 'durability' in violated or 'log_matching' in violated";
 
-pub(super) static SETTING: ClusterKind = ClusterKind {
+pub(super) static CLUSTER_KIND: ClusterKind = ClusterKind {
     protocol: "raft",
     rules: &["terms", "votes", "up-to-date", "entries", "commit"],
     cluster_sizes: &[3, 5],

@@ -20,13 +20,13 @@ use strum::EnumString;
 const PHASES: [&str; 4] = ["tracker.prepare", "tracker.vote", "tracker.outcome", "tracker.done"];
 
 /// The cluster for the questions about phase 1 and the coordinator's decision.
-pub(super) static SETTING: ClusterKind = VOTING;
+pub(super) static CLUSTER_KIND: ClusterKind = VOTING;
 
 /// The same cluster, for the questions about phase 2 at a participant.
 pub(super) static OUTCOMES: ClusterKind =
     ClusterKind { rules: &["outcome"], questions: &[&COMMIT, &ABORT], ..VOTING };
 
-/// A constant, so that both settings above can be built from it.
+/// A constant, so that both kinds of cluster above can be built from it.
 const VOTING: ClusterKind = ClusterKind {
     protocol: "two-phase-commit",
     rules: &["prepared", "decided", "in-doubt"],

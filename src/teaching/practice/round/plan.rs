@@ -275,7 +275,7 @@ impl RoundPlan {
 
         let rule = self.rarest_rule(&active, &asked_traps)?;
         let trap = self.rarest_trap(rule, &asked_traps, rejected)?;
-        let Some(setting) = cluster_kind(rule) else {
+        let Some(kind) = cluster_kind(rule) else {
             // The rule is about a whole cluster.
             return pool::find_question(&mut self.rng, rule, trap).await;
         };
@@ -293,7 +293,7 @@ impl RoundPlan {
 
         // Once enough rules have come up, a case about any active rule will do.
         let allowed_rules = if self.needs_more_rules() { vec![rule] } else { active };
-        let case = pool::find_cheapest(setting, &mut self.rng, |candidate| {
+        let case = pool::find_cheapest(kind, &mut self.rng, |candidate| {
             if !allowed_rules.contains(&candidate.trap.rule) {
                 return None;
             }

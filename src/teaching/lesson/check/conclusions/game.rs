@@ -29,8 +29,8 @@ pub(super) enum Move {
     Command(ScriptCommand),
     /// Runs the next scheduled event. Only a mission has a clock.
     Step,
-    /// Undoes all but this many events.
-    BackTo { kept_events: usize },
+    /// Undoes all but the first `kept` events.
+    BackTo { kept: usize },
     /// Delivers the oldest message between these nodes until none can arrive.
     DeliverAmong(NodeSet),
     /// One of the events that the learner's keys offer at that moment, chosen by this seed.
@@ -55,7 +55,7 @@ impl Win {
             let (command, events_after) = match made {
                 Move::Command(command) => (command.clone(), events + 1),
                 Move::Step => (ScriptCommand::Step(1), events + 1),
-                Move::BackTo { kept_events: kept } => (ScriptCommand::Back((events - kept) as u64), *kept),
+                Move::BackTo { kept } => (ScriptCommand::Back((events - kept) as u64), *kept),
                 Move::DeliverAmong(_) | Move::Random { .. } => {
                     unreachable!("a run records the events of these moves")
                 }
@@ -151,9 +151,8 @@ fn moves_between(history: &History, from: MomentId, to: MomentId, start: MomentI
     let (fork, later) = history.path_between(from, to);
     let mut moves = Vec::new();
     if fork != from {
-        moves.push(Move::BackTo {
-            kept_events: history.depth(fork).saturating_sub(history.depth(start)) as usize,
-        });
+        let kept = history.depth(fork).saturating_sub(history.depth(start)) as usize;
+        moves.push(Move::BackTo { kept });
     }
 
     for moment in later.into_iter().filter_map(|id| history.moment(id)) {
@@ -170,7 +169,7 @@ fn moves_between(history: &History, from: MomentId, to: MomentId, start: MomentI
 /// A run breaks off with a win, or without one once the goal's `avoid` condition holds.
 type Flow = ControlFlow<Option<Win>>;
 
-/// One attempt at a game.
+/// One attempt at a [`ReplayableTask`].
 struct Run<'a> {
     game: &'a ReplayableTask<'a>,
     sim: Box<dyn Simulation>,
@@ -187,7 +186,7 @@ impl Run<'_> {
             Move::Command(command) => event_of(command, &*self.sim).and_then(Result::ok),
             Move::Random { seed } => self.random_event(&mut Rng::new(*seed)),
             Move::Step => return self.step(),
-            Move::BackTo { kept_events: kept } => return self.back_to(*kept),
+            Move::BackTo { kept } => return self.back_to(*kept),
             Move::DeliverAmong(group) => return self.deliver_among(*group),
         };
         event.map_or(Continue(()), |event| self.cause(&event))
@@ -210,7 +209,7 @@ impl Run<'_> {
         if let Some(progress) = &mut self.mission {
             progress.go_back(self.sim.facts().step);
         }
-        self.moves.push(Move::BackTo { kept_events: kept });
+        self.moves.push(Move::BackTo { kept });
         self.judge()
     }
 

@@ -123,7 +123,7 @@ fn wait(script: &mut Vec<Move>, position: usize, game: &ReplayableTask<'_>, rng:
 /// Repeats the last action before the position. A mission may be rewound there instead.
 fn repeat_action(script: &mut Vec<Move>, position: usize, game: &ReplayableTask<'_>, rng: &mut Rng) {
     if game.is_mission() && rng.chance(50) {
-        script.insert(position, Move::BackTo { kept_events: rng.below(position + 1) });
+        script.insert(position, Move::BackTo { kept: rng.below(position + 1) });
     } else if let Some(index) = script[..position].iter().rposition(is_action) {
         script.insert(index, script[index].clone());
     }

@@ -49,8 +49,8 @@ pub(crate) struct ScreenDivision {
 }
 
 impl ScreenDivision {
-    /// The frame for pictures with these needs. The clients of a story keep a distance from the title.
-    pub(super) fn new(size: (u16, u16), needs: NeededRows, is_story: bool) -> ScreenDivision {
+    /// The division for pictures with these needs. The clients of a story keep a distance from the title.
+    pub(super) fn new(size: (u16, u16), needs: NeededRows, has_lesson_story: bool) -> ScreenDivision {
         let body = body(size);
         // An empty row sets the text apart.
         let (essential, whole) = (needs.for_all_parts + 1, needs.for_everything + 1);
@@ -60,7 +60,7 @@ impl ScreenDivision {
             (whole + long_trail).min(usual_room).max(essential.min(rows_above(body, TIGHT_TEXT_ROWS)));
 
         let spare_rows = body.rows.saturating_sub(picture_rows + AMPLE_TEXT_ROWS);
-        let room_with_margin = if is_story { rows_above(body, TIGHT_TEXT_ROWS) } else { usual_room };
+        let room_with_margin = if has_lesson_story { rows_above(body, TIGHT_TEXT_ROWS) } else { usual_room };
         let margin = (spare_rows / 2).max(u16::from(picture_rows < room_with_margin));
         ScreenDivision {
             body: Area { row: body.row + margin, rows: body.rows - margin, ..body },

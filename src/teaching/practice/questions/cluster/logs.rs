@@ -33,13 +33,13 @@ fn nodes(logs: &Logs) -> impl Iterator<Item = NodeId> + use<> {
 struct Run {
     logs: Logs,
     /// A sentence about each leader that changed a log.
-    story: Vec<UiText>,
+    explanation: Vec<UiText>,
 }
 
 /// A run with one leader in each term. `None` if the logs end up too similar.
 fn random_run(rng: &mut Rng, node_count: usize) -> Option<Run> {
     let mut logs: Logs = vec![Vec::new(); node_count];
-    let mut story = Vec::new();
+    let mut explanation = Vec::new();
 
     for term in 1..=MAX_TERM {
         let candidates: Vec<NodeId> = logs::electable(&logs).iter().collect();
@@ -67,11 +67,11 @@ fn random_run(rng: &mut Rng, node_count: usize) -> Option<Run> {
             text("term-both")
         };
         let sentence = sentence.with("index", sent.len()).with("term", term).with("node", leader);
-        story.push(sentence.with("count", appended).with("names", reached));
+        explanation.push(sentence.with("count", appended).with("names", reached));
     }
 
     let different_logs = logs.iter().collect::<BTreeSet<_>>().len();
-    if different_logs >= MIN_DIFFERENT { Some(Run { logs, story }) } else { None }
+    if different_logs >= MIN_DIFFERENT { Some(Run { logs, explanation }) } else { None }
 }
 
 /// Sends entries to each follower with a chance of two in five. Returns the followers whose logs have changed.
@@ -196,7 +196,7 @@ fn about_entry(name: &str, entry: &EntryVerdict) -> UiText {
 
 /// Asks whether some logs can occur. They are those of a real run, or the same with the term of one entry changed.
 pub(super) fn possible(rng: &mut Rng) -> Option<Draft> {
-    let Run { mut logs, story } = random_run(rng, SMALL_CLUSTER)?;
+    let Run { mut logs, explanation } = random_run(rng, SMALL_CLUSTER)?;
     let other_answers = vec![text("can-occur"), text("cannot-occur")];
     let keeps_real_logs = rng.below(2) == 0;
     if keeps_real_logs {
@@ -205,7 +205,7 @@ pub(super) fn possible(rng: &mut Rng) -> Option<Draft> {
             given_state: given_state(&logs),
             right: text("can-occur"),
             other_answers,
-            why: story,
+            why: explanation,
         });
     }
 
