@@ -5,7 +5,7 @@
 //! answers and the learner's commands.
 //!
 //! The `Runner` plays the lesson, which consists of *tasks*. The pages of a task are its text or question, its
-//! animations (`Page::Animation`), the learner's *turn* to type commands, and the answer. A task may quote an
+//! animations ([`Page::Animation`]), the learner's *turn* to type commands, and the answer. A task may quote an
 //! *article*, the pseudocode of the protocol, and then shows which of its lines have run.
 
 use super::report::{CommandResult, Failure, Output};

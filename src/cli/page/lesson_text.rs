@@ -1,6 +1,6 @@
 //! The text of a lesson's current page, as the values that `page.html` needs.
 //!
-//! A lesson has pages for a text or question, for each animation (`Page::Animation`), for the learner's turn, for the
+//! A lesson has pages for a text or question, for each animation ([`Page::Animation`]), for the learner's turn, for the
 //! answer, and for the closing exam question. Each paragraph has a `TextRole`, which becomes one of the template's
 //! classes:
 //!
