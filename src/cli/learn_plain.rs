@@ -139,7 +139,7 @@ impl PlainLesson {
                 Page::Text if !self.runner.answer_options().is_empty() => self.ask_question()?,
                 Page::Exercise if self.runner.is_mission() => self.play_mission()?,
                 Page::Exercise => self.play_turn()?,
-                Page::Text | Page::Animation(_) | Page::Answer | Page::Exam => self.wait_for_enter()?,
+                Page::Text | Page::Animation { .. } | Page::Answer | Page::Exam => self.wait_for_enter()?,
             };
             if flow == Flow::Stop {
                 break;
@@ -183,7 +183,7 @@ impl PlainLesson {
             self.print_message(&notice);
         }
 
-        if matches!(page, Page::Animation(_)) {
+        if matches!(page, Page::Animation { .. }) {
             self.print_new_paragraphs(page);
             if let Some(before) = self.runner.facts_before() {
                 self.print_changes(&before);
@@ -209,9 +209,9 @@ impl PlainLesson {
         let repeated = usize::from(page == Page::End);
         for paragraph in self.runner.text().into_iter().skip(repeated) {
             let is_new = match paragraph.kind {
-                ParagraphKind::Text => !matches!(page, Page::Animation(_)),
+                ParagraphKind::Text => !matches!(page, Page::Animation { .. }),
                 // The learner's answer first appears with the first animation of the task.
-                ParagraphKind::GivenAnswer => page == Page::Animation(0),
+                ParagraphKind::GivenAnswer => page == Page::Animation { beat: 0 },
                 // An animation repeats the captions of those before it.
                 ParagraphKind::BeatExplanation { newest } => newest,
                 // The explanation of a wrong answer, the conclusion, the result of a search, and a hint.

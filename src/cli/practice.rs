@@ -12,7 +12,7 @@ use crate::i18n::MessageCatalog;
 use crate::model::Diagnostic;
 use crate::storage::settings::Settings;
 use crate::teaching::practice::{
-    ALL_PROTOCOLS, CasePool, Question, Rule, all_rules, one_node_rule, one_node_rules,
+    ALL_PROTOCOLS, CasePool, PracticeRule, Question, all_rules, one_node_rule, one_node_rules,
 };
 use crate::tui::home::navigation;
 use crate::tui::practice;
@@ -114,12 +114,12 @@ fn print_questions(mut pool: CasePool, count: u64, catalog: &MessageCatalog) -> 
 }
 
 /// The rules that the topics stand for. Without topics, those of the default protocol.
-fn select_rules(topics: &[&str], scope: Scope) -> Result<Vec<Rule>, Diagnostic> {
+fn select_rules(topics: &[&str], scope: Scope) -> Result<Vec<PracticeRule>, Diagnostic> {
     let topics = if topics.is_empty() { &[DEFAULT_PROTOCOL] } else { topics };
 
     let mut selected = Vec::new();
     for &topic in topics {
-        let mut matching: Vec<Rule> =
+        let mut matching: Vec<PracticeRule> =
             all_rules(ALL_PROTOCOLS).filter(|rule| is_in_topic(rule, topic, scope)).collect();
         if matching.is_empty() {
             return Err(unknown_topic(topic));
@@ -133,7 +133,7 @@ fn select_rules(topics: &[&str], scope: Scope) -> Result<Vec<Rule>, Diagnostic> 
 }
 
 /// Whether a topic includes a rule. A topic is the name of a rule, the name of a protocol, [`COURSE`] or [`CLUSTERS`].
-fn is_in_topic(candidate: &Rule, topic: &str, scope: Scope) -> bool {
+fn is_in_topic(candidate: &PracticeRule, topic: &str, scope: Scope) -> bool {
     // `rule` finds only the rules about one node.
     let is_about_cluster = one_node_rule(candidate.name).is_none();
     if candidate.name == topic || (topic == CLUSTERS && is_about_cluster) {

@@ -90,7 +90,7 @@ impl Experiment {
     /// The shortest possible round trip over the slowest links, or 0 if none is slowed.
     pub(crate) fn slow_round_trip_ms(&self) -> u64 {
         let latencies = self.faults.iter().filter_map(|fault| match fault.action {
-            fault::FaultAction::Slow(lowest, _) => Some(lowest),
+            fault::FaultAction::Slow { low, .. } => Some(low),
             _ => None,
         });
         2 * latencies.max().unwrap_or(0)

@@ -305,7 +305,7 @@ impl History {
     /// Resolves a command to an event in the current state; `None` if the command is not a single event.
     pub fn event_of(&self, line: &ScriptCommand) -> Option<Result<Event, Refusal>> {
         match line {
-            ScriptCommand::Restore(node, moment) => Some(self.restore_event(*node, *moment)),
+            ScriptCommand::Restore { node, moment } => Some(self.restore_event(*node, *moment)),
             _ => resolve::event_of(line, &*self.present),
         }
     }

@@ -1,8 +1,10 @@
 //! Practice: the learner plays one node, decides how it handles a message, and sees the consequences.
 //!
-//! A [`Round`] asks several [`Case`]s. A case is a state of a random run (`random_runs`), just before an event at a
+//! A [`PracticeRound`] asks several [`PracticeCase`]s.
+//!
+//! A case is a state of a random run (`random_runs`), just before an event at a single
 //! node. Its question comes from the tables in `questions`, which list the traps for each rule and the answers with
-//! their conditions, exactly one of which holds. [`Case::consequence_of_answer`] applies the learner's answer by
+//! their conditions, exactly one of which holds. [`PracticeCase::consequence_of_answer`] applies the learner's answer by
 //! injecting a bug, and searches for a [`Consequence`]. If the answer is harmless, [`other_case_with_harm()`] finds a
 //! case in which the same mistake does harm. In a [`NightShift`], one cluster keeps running with every answer, right or
 //! wrong. In `sabotage`, the learner looks for the answer that does harm.
@@ -12,9 +14,9 @@
 //! What the learner has [mastered](MasteryByRule) is plain data, which is saved.
 //!
 //! ```
-//! use synod::teaching::practice::{Consequence, MasteryByRule, Round};
+//! use synod::teaching::practice::{Consequence, MasteryByRule, PracticeRound};
 //!
-//! let mut round = Round::new(7, "raft", &MasteryByRule::default()).unwrap();
+//! let mut round = PracticeRound::new(7, "raft", &MasteryByRule::default()).unwrap();
 //! let case = round.case();
 //! assert!(case.answers().count() >= 3);
 //! let right = round.question().correct_index();
@@ -42,7 +44,7 @@ mod scenarios;
 mod view;
 mod wrong_answer;
 
-pub use case::PracticeCase as Case;
+pub use case::PracticeCase;
 pub use consequence::{Consequence, ExampleRun};
 #[cfg(feature = "screen")]
 pub(crate) use given_state::GivenState;
@@ -54,9 +56,9 @@ pub use question::Question;
 #[cfg(feature = "terminal")]
 pub(crate) use questions::ALL_PROTOCOLS;
 pub use questions::cluster::ClusterQuestion;
-pub use questions::{PracticeRule as Rule, all_rules, one_node_rule, one_node_rules};
+pub use questions::{PracticeRule, all_rules, one_node_rule, one_node_rules};
 pub(crate) use random_walk::{ObservedStep, walk, walk_session};
-pub use round::{AskedCase, PracticeRound as Round, QUESTIONS_PER_ROUND};
+pub use round::{AskedCase, PracticeRound, QUESTIONS_PER_ROUND};
 #[cfg(feature = "screen")]
 pub(crate) use sabotage::{SABOTAGE_CASES, Sabotage};
 

@@ -10,7 +10,8 @@ use crate::model::{DiagramPosition, Facts, NodeId, UiText};
 use crate::teaching::lesson::course::NextInCourse;
 use crate::teaching::lesson::library::LessonCard;
 use crate::teaching::practice::{
-    Case, Consequence, ExampleRun, NightShift, Question, Round, Rule, Sabotage, WrongAnswerOutcome,
+    Consequence, ExampleRun, NightShift, PracticeCase, PracticeRound, PracticeRule, Question, Sabotage,
+    WrongAnswerOutcome,
 };
 use crate::teaching::progress::status::lesson_of_rule;
 use crate::tui::widgets::playback::Playback;
@@ -59,7 +60,7 @@ pub(crate) struct AnsweredQuestion {
 #[derive(Clone, Debug)]
 pub enum PracticeMode {
     /// Questions about some rules, with feedback on each answer.
-    Round(Box<Round>),
+    Round(Box<PracticeRound>),
     /// The learner answers for one node of a running cluster, and mistakes are not revealed until the end.
     NightShift(Box<NightShift>),
     /// The learner looks for the answer that does harm.
@@ -151,12 +152,12 @@ impl Practice {
         matches!(self.phase, Phase::FindingCase(_))
     }
 
-    pub fn round(&self) -> Option<&Round> {
+    pub fn round(&self) -> Option<&PracticeRound> {
         if let PracticeMode::Round(round) = &self.mode { Some(round) } else { None }
     }
 
     /// Whether it is a round about these rules.
-    pub fn is_about(&self, rules: &[Rule]) -> bool {
+    pub fn is_about(&self, rules: &[PracticeRule]) -> bool {
         self.round().is_some_and(|round| round.rules() == rules)
     }
 
@@ -179,7 +180,7 @@ impl Practice {
     }
 
     /// The rule of the wrong answer that is being explained. A night shift reveals only its fatal answer, at the end.
-    fn missed_rule(&self) -> Option<Rule> {
+    fn missed_rule(&self) -> Option<PracticeRule> {
         match (&self.mode, &self.phase) {
             (PracticeMode::NightShift(night), Phase::End) if night.violating_run().is_some() => {
                 night.harmful_mistake().map(|(case, _)| case.rule())
@@ -261,7 +262,7 @@ impl Mistake {
     }
 
     /// The case shown instead, if the answer was harmless in the original case.
-    pub fn other_case(&self) -> Option<&Case> {
+    pub fn other_case(&self) -> Option<&PracticeCase> {
         match &self.source {
             MistakeSource::Answer(aftermath) => aftermath.in_other_case.as_ref().map(|(case, _)| case),
             MistakeSource::NightShift(_) => None,

@@ -197,9 +197,11 @@ impl Tradeoffs {
 
         let mut session = sessions.into_iter().nth(self.design)?;
         let step = self.at_cursor()?.most_telling_moment(session.history());
-        session.run(ScriptCommand::Goto(step as u64), &mut |_| {}).ok()?;
+        session.run(ScriptCommand::Goto(step), &mut |_| {}).ok()?;
         // If nothing happened in the slot, only the clock has reached it.
-        session.run(ScriptCommand::SetClock(session.now().max(self.cursor_ms())), &mut |_| {}).ok()?;
+        session
+            .run(ScriptCommand::SetClock { time_ms: session.now().max(self.cursor_ms()) }, &mut |_| {})
+            .ok()?;
         Some(session)
     }
 }

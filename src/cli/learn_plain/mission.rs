@@ -207,9 +207,9 @@ impl PlainLesson {
             if progress.met_losing_condition(&turn.facts()).is_some() && self.runner.undo_reopens_goals() {
                 let moment = progress.last_winnable_moment(&turn.run);
                 undo_stack.retain(|earlier| !history.is_ancestor(moment, *earlier));
-                ScriptCommand::Goto(moment as u64)
+                ScriptCommand::Goto(moment)
             } else if let Some(moment) = undo_stack.pop() {
-                ScriptCommand::Goto(moment as u64)
+                ScriptCommand::Goto(moment)
             } else if history.cursor() == progress.start {
                 return Err(UiText::plain("mission.at-start").into());
             } else {

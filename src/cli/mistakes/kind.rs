@@ -4,7 +4,7 @@ use crate::catalog::{self, DEFAULT_PROTOCOL, PROTOCOLS, SCHEMA};
 use crate::cli::external_server::{LANGUAGES, ProgramLanguage};
 use crate::model::decoding::decode;
 use crate::session::incidents;
-use crate::sim::parse::{first_word, is_blank};
+use crate::sim::parse::{canonical_verb_of, is_blank};
 use crate::storage::files;
 use crate::teaching::lesson::library::library;
 use crate::util::text::{loose_spelling, nearest, parse_number};
@@ -100,7 +100,7 @@ pub fn file_kind(name: &str) -> Option<WordKind> {
         Some(WordKind::LessonFile)
     } else if start.contains(SCHEMA) || start.contains("\"states\"") {
         Some(WordKind::Trace)
-    } else if extension == "synod" || first_word(first_line) == "cluster" {
+    } else if extension == "synod" || canonical_verb_of(first_line) == "cluster" {
         Some(WordKind::Script)
     } else if start.contains(":invoke") || is_operation(first_line) {
         Some(WordKind::ClientHistory)

@@ -84,7 +84,7 @@ pub fn page_text(runner: &Runner, info: &StepInfo<'_>) -> Value {
 fn solution_commands(runner: &Runner) -> Vec<String> {
     let task = runner.task();
     match runner.position().page {
-        Page::Animation(beat) if task.kind == TaskKind::Exercise => {
+        Page::Animation { beat } if task.kind == TaskKind::Exercise => {
             task.beats[beat].commands.iter().map(|command| command.source.get_ref().clone()).collect()
         }
         _ => Vec::new(),
@@ -112,7 +112,7 @@ fn paragraphs(runner: &Runner) -> Vec<Paragraph> {
         }
     }
 
-    if matches!(page, Page::Animation(_)) {
+    if matches!(page, Page::Animation { .. }) {
         paragraphs.push(("say", runner.caption()));
     }
     paragraphs
@@ -128,7 +128,8 @@ fn class_of(tone: TextRole, blocks: &[Block], runner: &Runner) -> Option<&'stati
     let page = runner.position().page;
 
     // Beside an animation, earlier text is repeated only if it is a question.
-    let hides_earlier_text = matches!(page, Page::Animation(_)) && runner.task().kind != TaskKind::Predict;
+    let hides_earlier_text =
+        matches!(page, Page::Animation { .. }) && runner.task().kind != TaskKind::Predict;
 
     match tone {
         // The options of a question.

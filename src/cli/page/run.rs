@@ -159,7 +159,7 @@ impl Deck<'_> {
     fn run(&mut self, line: String, remarks: Vec<String>) -> Result<(), CommandError> {
         let Some(command) = self.lab.run.session().parse(&line)? else { return Ok(()) };
         let has_caption = !remarks.is_empty() || !self.caption.is_empty();
-        let is_shown = !matches!(command, ScriptCommand::SetClock(_) | ScriptCommand::Expect(_));
+        let is_shown = !matches!(command, ScriptCommand::SetClock { .. } | ScriptCommand::Expect(_));
         if !has_caption && (!is_shown || names_its_events(&command)) {
             self.steps_without_slide +=
                 play(self.lab.run.session_ahead_of_picture(), command, &mut self.events_left)?;
@@ -250,7 +250,10 @@ impl Deck<'_> {
 
         // Going back has forgotten any wait after the last step.
         if now > self.lab.run.session().now() {
-            self.lab.run.session_ahead_of_picture().run(ScriptCommand::SetClock(now), &mut |_| {})?;
+            self.lab
+                .run
+                .session_ahead_of_picture()
+                .run(ScriptCommand::SetClock { time_ms: now }, &mut |_| {})?;
         }
         Ok(())
     }

@@ -15,8 +15,8 @@ use crate::i18n::{Language, MessageCatalog};
 use crate::model::{Datum, Diagnostic, Event, Facts};
 use crate::session::describe;
 use crate::teaching::practice::{
-    CasePool, Consequence, ExampleRun, GivenState, Question, Rule, one_node_rule as node_rule,
-    other_case_with_harm as case_with_harm,
+    CasePool, Consequence, ExampleRun, GivenState, PracticeRule, Question, one_node_rule,
+    other_case_with_harm,
 };
 use minijinja::{Value, context};
 use siphasher::sip::SipHasher13;
@@ -34,7 +34,7 @@ const HUES: u64 = 4;
 
 /// What the command line asks for.
 pub struct ExamRequest<'a> {
-    pub rules: Vec<Rule>,
+    pub rules: Vec<PracticeRule>,
     /// The topics as they were given, to print the command that makes the same sheet.
     pub topics: &'a [&'a str],
     pub count: u64,
@@ -166,9 +166,9 @@ pub fn command_to_regenerate(exam: &ExamRequest<'_>, language: Language) -> Stri
 }
 
 /// Spreads the rules about whole clusters among the others, so that a short exam has both kinds.
-fn interleave(rules: &[Rule]) -> Vec<Rule> {
-    let (node_rules, cluster_rules): (Vec<Rule>, Vec<Rule>) =
-        rules.iter().partition(|candidate| node_rule(candidate.name).is_some());
+fn interleave(rules: &[PracticeRule]) -> Vec<PracticeRule> {
+    let (node_rules, cluster_rules): (Vec<PracticeRule>, Vec<PracticeRule>) =
+        rules.iter().partition(|candidate| one_node_rule(candidate.name).is_some());
     let mut cluster_rules = cluster_rules.into_iter();
 
     let mut mixed = Vec::new();
@@ -202,7 +202,7 @@ fn harmful_variant(question: &Question) -> Option<ExamQuestion> {
     let case = question.case()?;
     for index in 0..case.answers().count() {
         // The same answer may have another index in the other case.
-        if let Some((other_case, Consequence::Harm(example))) = case_with_harm(case, index)
+        if let Some((other_case, Consequence::Harm(example))) = other_case_with_harm(case, index)
             && let Some(answer) = case.same_answer_index_in(&other_case, index)
         {
             let question = Question::AsOneNode(other_case.into());

@@ -27,8 +27,13 @@ pub enum FaultAction {
     Restart,
     /// Splits the network into the target and the other nodes, in place of an earlier partition.
     Isolate,
-    /// Sets the lowest and the highest latency of the target's links.
-    Slow(u64, u64),
+    /// Sets the latency of the target's links.
+    Slow {
+        /// The lowest latency, in milliseconds.
+        low: u64,
+        /// The highest latency, in milliseconds.
+        high: u64,
+    },
     /// Repairs all cut and slow links.
     Heal,
     /// Cuts the links between the target and the other nodes, in addition to those that are cut already.
@@ -123,8 +128,8 @@ impl Fault {
             (FaultAction::Kill, _) => "tradeoffs.killed",
             (FaultAction::Restart, _) => "tradeoffs.restarted",
             (FaultAction::Isolate | FaultAction::Cut, _) => "tradeoffs.isolated",
-            (FaultAction::Slow(..), Target::All) => "tradeoffs.slowed-all",
-            (FaultAction::Slow(..), _) => "tradeoffs.slowed",
+            (FaultAction::Slow { .. }, Target::All) => "tradeoffs.slowed-all",
+            (FaultAction::Slow { .. }, _) => "tradeoffs.slowed",
             (FaultAction::Heal, _) => "tradeoffs.healed",
         }
     }
@@ -148,7 +153,7 @@ impl Fault {
                     (!others.is_empty()).then(|| Event::Partition(PartitionGroups(vec![nodes, others])));
                 (Vec::from_iter(partition), "tradeoffs.no-others")
             }
-            FaultAction::Slow(low, high) => {
+            FaultAction::Slow { low, high } => {
                 let linked = nodes.iter().filter(|_| facts.config.nodes > 1);
                 let slow = |node| Event::SetLatency(LinkSelection::Node(node), Some(TimeRange(low, high)));
                 (linked.map(slow).collect(), "tradeoffs.no-others")

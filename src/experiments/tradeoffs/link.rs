@@ -80,7 +80,7 @@ fn write_fault(fault: &Fault) -> String {
         FaultAction::Restart => format!("{at}=restart-{target}"),
         FaultAction::Isolate => format!("{at}=isolate-{target}"),
         FaultAction::Cut => format!("{at}=cut-{target}"),
-        FaultAction::Slow(low, high) => format!("{at}=slow-{target}-{low}-{high}"),
+        FaultAction::Slow { low, high } => format!("{at}=slow-{target}-{low}-{high}"),
         FaultAction::Heal => format!("{at}=heal-{target}"),
     }
 }
@@ -96,7 +96,7 @@ fn read_fault(at: u64, text: &str) -> Option<Fault> {
         ["slow", target, low, high] => {
             let high = high.parse().ok().filter(|high| *high <= MAX_LATENCY_MS)?;
             let low = low.parse().ok().filter(|low| (1..=high).contains(low))?;
-            (FaultAction::Slow(low, high), target)
+            (FaultAction::Slow { low, high }, target)
         }
         _ => return None,
     };

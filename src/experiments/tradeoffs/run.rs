@@ -117,7 +117,7 @@ impl Run {
     }
 
     fn wait_until(&mut self, time: u64) {
-        self.session.run(ScriptCommand::SetClock(time), &mut |_| {}).expect(POSSIBLE);
+        self.session.run(ScriptCommand::SetClock { time_ms: time }, &mut |_| {}).expect(POSSIBLE);
     }
 
     fn apply_next_fault(&mut self) {

@@ -130,7 +130,7 @@ impl NonEvent {
 
         match grammar.parse(words)? {
             Some(
-                line @ (ScriptCommand::Event(_) | ScriptCommand::Message(..) | ScriptCommand::Restore(..)),
+                line @ (ScriptCommand::Event(_) | ScriptCommand::Message(..) | ScriptCommand::Restore { .. }),
             ) => Ok(NonEvent::RejectedCommand(line)),
             _ => Err(error_at("error.no-event", first)),
         }

@@ -34,12 +34,12 @@ impl History {
 
             let previous_time = self.moment(moment.parent).map_or(0, |parent| parent.time);
             if moment.time > previous_time {
-                commands.push(ScriptCommand::SetClock(moment.time));
+                commands.push(ScriptCommand::SetClock { time_ms: moment.time });
             }
             commands.push(match moment.command {
                 // Without the other branches, the id of a moment is the number of its step.
-                ScriptCommand::Restore(node, backup) => {
-                    ScriptCommand::Restore(node, self.depth(backup) as MomentId)
+                ScriptCommand::Restore { node, moment: backup } => {
+                    ScriptCommand::Restore { node, moment: self.depth(backup) as MomentId }
                 }
                 _ => moment.command.clone(),
             });

@@ -4,7 +4,7 @@
 //! each one request, and `given n1 2255` is one entry. Stored scripts may rely on that. The command therefore runs as it
 //! is, and the user gets a note.
 
-use super::parse::{Grammar, canonical_verb, first_word, parse};
+use super::parse::{Grammar, canonical_verb, canonical_verb_of, parse};
 use super::{InitialFields, ScriptCommand, abbreviate_to_terms};
 use crate::model::lookalike::fold_to_ascii;
 use crate::model::{Event, NodeId, UiText};
@@ -66,7 +66,7 @@ fn terms_without_commas(node: NodeId, fields: &InitialFields) -> Option<UiText> 
 /// Finds a verb after a separator.
 fn second_command(value: &str) -> Option<UiText> {
     let mut parts = SEPARATORS.iter().flat_map(|separator| value.split(separator).skip(1));
-    let command = parts.find(|part| canonical_verb(&first_word(part)).is_some())?;
+    let command = parts.find(|part| canonical_verb(&canonical_verb_of(part)).is_some())?;
     Some(UiText::plain("error.command-in-value").with("line", command.trim().to_string()))
 }
 

@@ -42,8 +42,11 @@ const COURSE_WEIGHT: f32 = 1.03;
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum MatchTarget {
     Lesson(&'static LessonCard),
-    /// The item at this position among those of an [`ItemIndex`].
-    Item(usize),
+    /// One of the items of an [`ItemIndex`].
+    Item {
+        /// Its position among them.
+        position: usize,
+    },
 }
 
 impl MatchTarget {
@@ -60,7 +63,7 @@ impl MatchTarget {
         match self {
             MatchTarget::Lesson(card) if EXERCISE_CHAPTERS.contains(&card.chapter) => EXERCISE_WEIGHT,
             MatchTarget::Lesson(card) if course::is_in_course(&card.id) => COURSE_WEIGHT,
-            MatchTarget::Lesson(_) | MatchTarget::Item(_) => 1.0,
+            MatchTarget::Lesson(_) | MatchTarget::Item { .. } => 1.0,
         }
     }
 }
@@ -181,7 +184,7 @@ fn search(query: &str, items: &Index) -> Vec<Match> {
 
     let item_hits =
         ranking::hits(&terms, items).into_iter().filter(|hit| hit.query_coverage >= MIN_ITEM_SHARE);
-    matches.extend(item_hits.map(|hit| Match::new(MatchTarget::Item(hit.document), hit)));
+    matches.extend(item_hits.map(|hit| Match::new(MatchTarget::Item { position: hit.document }, hit)));
     sort_by_score(&mut matches);
     matches
 }

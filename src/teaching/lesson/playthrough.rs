@@ -248,7 +248,7 @@ impl<'a> Player<'a> {
 
     /// Returns to the state before the first task.
     fn rewind(&mut self, start: &PlayedState) {
-        let goto = ScriptCommand::Goto(start.moment as u64);
+        let goto = ScriptCommand::Goto(start.moment);
         self.playthrough.run.run(goto, &mut |_| {}).expect("the run has been there");
         self.end_twin();
         self.played.truncate(self.lesson.setup_commands.len());

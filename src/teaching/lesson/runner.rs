@@ -73,8 +73,11 @@ pub use page_text::{Paragraph, ParagraphKind};
 pub enum Page {
     /// The task's text, with the options if it is a question.
     Text,
-    /// The animation of the beat with this index.
-    Animation(usize),
+    /// The animation of a beat.
+    Animation {
+        /// The index of the beat.
+        beat: usize,
+    },
     /// The learner's turn in an exercise or the goal.
     Exercise,
     /// The correct answer, if any, and the conclusion.
@@ -248,7 +251,7 @@ impl Runner {
     pub fn played_state(&self) -> &PlayedState {
         match self.page {
             Page::Text | Page::Exercise => &self.played().start_state,
-            Page::Animation(beat) => &self.played().after_beats[beat],
+            Page::Animation { beat } => &self.played().after_beats[beat],
             Page::Answer | Page::Exam | Page::End => self.played().end_state(),
         }
     }
@@ -313,7 +316,7 @@ impl Runner {
         }
 
         if task.kind != TaskKind::Exercise || self.progress().shows_solution {
-            pages.extend((0..task.beats.len()).map(Page::Animation));
+            pages.extend((0..task.beats.len()).map(|beat| Page::Animation { beat }));
         }
         let has_result = task.kind == TaskKind::Predict || !task.conclusion.is_empty();
         if has_result && self.verdict_beat().is_none() {

@@ -85,8 +85,11 @@ impl TextRole {
 pub enum Click {
     /// Nothing.
     None,
-    /// Chooses the option with this index.
-    ChooseOption(usize),
+    /// Chooses an option.
+    ChooseOption {
+        /// The index of the option.
+        index: usize,
+    },
     /// Chooses a message.
     ChooseMessage {
         /// The id of the message.

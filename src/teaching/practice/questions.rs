@@ -110,7 +110,7 @@ pub fn one_node_rules(protocol: &str) -> impl Iterator<Item = PracticeRule> {
 }
 
 /// Like [`one_node_rules`], with the rules about whole clusters and histories after those of each protocol. Their
-/// questions are not cases: use [`Round::question`](super::Round::question) to get them.
+/// questions are not cases: use [`PracticeRound::question`](super::PracticeRound::question) to get them.
 pub fn all_rules(protocol: &str) -> impl Iterator<Item = PracticeRule> {
     let mut protocols: Vec<&'static str> = one_node_rules(protocol).map(|rule| rule.protocol).collect();
     protocols.dedup();

@@ -6,7 +6,7 @@ use super::questions::{AnswerEffect, CLUSTER_KINDS, ClusterKind, PracticeQuestio
 use super::random_runs::{CandidateCase, starts_from_scenario, visit_candidate_cases};
 use super::rng::Rng;
 use super::{
-    CasePool, Consequence, MESSAGES_PER_SHIFT, MasteryByRule, NightShift, Round, WrongAnswerOutcome,
+    CasePool, Consequence, MESSAGES_PER_SHIFT, MasteryByRule, NightShift, PracticeRound, WrongAnswerOutcome,
     all_rules, one_node_rules,
 };
 use crate::catalog::protocol;
@@ -127,7 +127,7 @@ fn first_round_answers_and_positions_vary() {
     // The answers are shuffled at random, so a single round may leave out a position.
     let mut indexes = BTreeSet::new();
     for seed in 1..if cfg!(full_tests) { 4 } else { 3 } {
-        let mut round = Round::new(seed, "raft", &MasteryByRule::default()).unwrap();
+        let mut round = PracticeRound::new(seed, "raft", &MasteryByRule::default()).unwrap();
         let mut right_answers = BTreeMap::new();
         loop {
             let case = round.case();

@@ -6,7 +6,7 @@
 use super::record::{LessonRecord, Progress};
 use crate::teaching::lesson::course::NextInCourse;
 use crate::teaching::lesson::library::{LessonCard, library};
-use crate::teaching::practice::{Rule, one_node_rule};
+use crate::teaching::practice::{PracticeRule, one_node_rule};
 use strum::IntoStaticStr;
 
 /// How far the learner has come in a lesson.
@@ -84,13 +84,13 @@ const LESSON_OF_RULE: [(&str, &str); 24] = [
 ];
 
 /// The lesson that teaches a rule.
-pub(crate) fn lesson_of_rule(rule: Rule) -> Option<&'static LessonCard> {
+pub(crate) fn lesson_of_rule(rule: PracticeRule) -> Option<&'static LessonCard> {
     let (_, id) = LESSON_OF_RULE.iter().find(|(name, _)| *name == rule.name)?;
     library().iter().find(|card| card.id == *id)
 }
 
 /// The rules for one node that a lesson teaches.
-pub(crate) fn rules_of_lesson(lesson: &str) -> Vec<Rule> {
+pub(crate) fn rules_of_lesson(lesson: &str) -> Vec<PracticeRule> {
     LESSON_OF_RULE
         .iter()
         .filter(|(_, id)| *id == lesson)

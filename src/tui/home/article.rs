@@ -35,7 +35,7 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, state: &State) {
         let (mark, _) = verdict_mark(state, statement.verdict);
         let mark = if state.home.fact_check.is_unjudged(statement) { "?" } else { mark };
         let item = SheetItem::plain(tone, statement.text(catalog.language));
-        items.push(item.with_key(mark, Click::ChooseOption(index)));
+        items.push(item.with_key(mark, Click::ChooseOption { index }));
     }
 
     draw_list(painter, area, state, catalog.get("article.list"), &items, &details(state));
@@ -126,7 +126,7 @@ fn split_stacked(area: Rect, detail_rows: u16) -> (Rect, Rect) {
 
 /// Scrolls the list from its `earlier` position just far enough to show the selected item, without hiding its first row.
 fn first_visible_row(rows: &[SheetRow], selected: usize, room: usize, earlier: usize) -> usize {
-    let click = Click::ChooseOption(selected);
+    let click = Click::ChooseOption { index: selected };
     let item_start = rows.iter().position(|row| row.click == click).unwrap_or(0);
     let item_height = rows.iter().filter(|row| row.click == click).count();
 

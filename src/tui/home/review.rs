@@ -17,7 +17,7 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, state: &State) {
         let question = answer.exam().question(catalog.language);
         items.push(
             SheetItem::new(TextRole::OpenOption { is_selected: index == selected }, question)
-                .with_key("", Click::ChooseOption(index)),
+                .with_key("", Click::ChooseOption { index }),
         );
     }
 

@@ -50,7 +50,7 @@ impl HomeSearch {
         let results = self.index.search(query, &self.findable, Findable::describe);
         let found = results.into_iter().map(|result| match result.target {
             MatchTarget::Lesson(card) => HomeItem::Lesson(card),
-            MatchTarget::Item(position) => self.findable[position].item,
+            MatchTarget::Item { position } => self.findable[position].item,
         });
 
         // The title of a mission has common words, for which the long text of a lesson can score higher.

@@ -161,7 +161,7 @@ impl Lab {
             }
             Target::Moment(moment) => {
                 if moment != self.run.session().history().cursor() {
-                    self.run_command(ScriptCommand::Goto(moment as u64));
+                    self.run_command(ScriptCommand::Goto(moment));
                 }
             }
             Target::Branch { index } => self.carry_out([timeline::switch_to_branch(index, &self.run)]),

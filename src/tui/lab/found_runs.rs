@@ -54,7 +54,7 @@ impl Lab {
         let (recorded, change) = match self.run.change(record) {
             (Ok(branch), change) if branch.is_demo => {
                 self.follow(change);
-                self.run.change(|editor| editor.run(ScriptCommand::Goto(branch.start as u64)).map(|_| branch))
+                self.run.change(|editor| editor.run(ScriptCommand::Goto(branch.start)).map(|_| branch))
             }
             at_start => at_start,
         };
@@ -76,7 +76,7 @@ fn record_branch(
     start: MomentId,
     commands: &[ScriptCommand],
 ) -> Result<FoundBranch, CommandError> {
-    editor.run(ScriptCommand::Goto(start as u64))?;
+    editor.run(ScriptCommand::Goto(start))?;
     let name = editor.begin_branch(FOUND_BRANCH);
     for command in commands {
         editor.run(command.clone())?;
@@ -87,7 +87,7 @@ fn record_branch(
     if let Some(demo) = demo {
         editor.set_bug_demo(demo);
     } else {
-        editor.run(ScriptCommand::Goto(start as u64))?;
+        editor.run(ScriptCommand::Goto(start))?;
     }
     Ok(FoundBranch { name, start, is_demo })
 }

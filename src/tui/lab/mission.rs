@@ -84,7 +84,7 @@ impl Lab {
 
     /// Goes back to a state. A new branch keeps the later steps from being replayed.
     fn branch_off_at(&mut self, moment: MomentId) {
-        self.run_command(ScriptCommand::Goto(moment as u64));
+        self.run_command(ScriptCommand::Goto(moment));
         self.run_command(ScriptCommand::Branch(self.run.session().history().default_branch_name()));
     }
 }

@@ -12,7 +12,7 @@ use crate::session::describe;
 use crate::teaching::lesson::course::NextInCourse;
 use crate::teaching::lesson::sheet::{Click, SheetItem, TextRole};
 use crate::teaching::practice::{
-    Case, Consequence, NightShift, Round, SABOTAGE_CASES, Sabotage, WrongAnswerOutcome,
+    Consequence, NightShift, PracticeCase, PracticeRound, SABOTAGE_CASES, Sabotage, WrongAnswerOutcome,
 };
 
 /// The tone of the learner's answer if it is wrong.
@@ -34,7 +34,7 @@ fn conclusion(text: impl Into<String>) -> SheetItem {
 }
 
 /// The fields of the message that a case is about, if it is about one.
-fn message_fields(case: &Case, catalog: &MessageCatalog) -> Option<SheetItem> {
+fn message_fields(case: &PracticeCase, catalog: &MessageCatalog) -> Option<SheetItem> {
     let receiver = NodeSet::from_iter([case.learner_node()]);
     let profile = case.run_before().cluster().profile();
     Some(explanation(fields_line(&**case.message()?, receiver, profile, catalog)))
@@ -155,7 +155,7 @@ impl Practice {
         } else {
             TextRole::OtherOption
         };
-        let click = if self.is_asking() { Click::ChooseOption(index) } else { Click::None };
+        let click = if self.is_asking() { Click::ChooseOption { index } } else { Click::None };
         SheetItem::plain(tone, text).with_key((index + 1).to_string(), click)
     }
 
@@ -195,7 +195,7 @@ impl Practice {
 }
 
 /// The question and the learner's answer, moved to another case in which that answer does harm.
-fn other_case_question(case: &Case, mistake: &Mistake, catalog: &MessageCatalog) -> Vec<SheetItem> {
+fn other_case_question(case: &PracticeCase, mistake: &Mistake, catalog: &MessageCatalog) -> Vec<SheetItem> {
     let key = if case.message().is_some() { "round.elsewhere" } else { "round.elsewhere-asked" };
     vec![
         explanation(describe_arrival(case, key, catalog)),
@@ -248,7 +248,7 @@ fn sabotage_feedback(game: &Sabotage, selected: usize, catalog: &MessageCatalog)
 }
 
 /// The result of the placement test, and where to start.
-fn placement_summary(round: &Round, start: NextInCourse, catalog: &MessageCatalog) -> Vec<SheetItem> {
+fn placement_summary(round: &PracticeRound, start: NextInCourse, catalog: &MessageCatalog) -> Vec<SheetItem> {
     let right = round.asked().iter().filter(|asked| asked.was_correct == Some(true)).count();
     let result = catalog.fill("round.end", &[("right", right.into()), ("all", round.asked().len().into())]);
     let advice = match start {
@@ -265,7 +265,7 @@ fn placement_summary(round: &Round, start: NextInCourse, catalog: &MessageCatalo
 }
 
 /// The total score of a round, and a line for each rule.
-fn score(round: &Round, catalog: &MessageCatalog) -> Vec<SheetItem> {
+fn score(round: &PracticeRound, catalog: &MessageCatalog) -> Vec<SheetItem> {
     let mut items = Vec::new();
     let mut total_right = 0;
     let mut total_asked = 0;
@@ -310,12 +310,12 @@ fn night_summary(night: &NightShift, catalog: &MessageCatalog) -> Vec<SheetItem>
     items
 }
 
-fn answer_text(case: &Case, index: usize, catalog: &MessageCatalog) -> String {
+fn answer_text(case: &PracticeCase, index: usize, catalog: &MessageCatalog) -> String {
     case.answers().nth(index).map_or_default(|answer| catalog.format(&answer))
 }
 
 /// Fills a catalog entry with the message of a case, its receiver, and its sender if it has one.
-fn describe_arrival(case: &Case, key: &str, catalog: &MessageCatalog) -> String {
+fn describe_arrival(case: &PracticeCase, key: &str, catalog: &MessageCatalog) -> String {
     let text = catalog.format(&case.message_text());
     let receiver = case.learner_node();
     let mut values = vec![("node", Datum::from(receiver)), ("message", text.into())];

@@ -14,8 +14,8 @@ use crate::session::Session;
 use crate::sim::script::ScriptCommand;
 use crate::teaching::lesson::course::NextInCourse;
 use crate::teaching::practice::{
-    Case, Consequence, MasteryByRule, NightShift, QUESTIONS_PER_ROUND, Round, Rule, SABOTAGE_CASES, Sabotage,
-    WrongAnswerOutcome, all_rules,
+    Consequence, MasteryByRule, NightShift, PracticeCase, PracticeRound, PracticeRule, QUESTIONS_PER_ROUND,
+    SABOTAGE_CASES, Sabotage, WrongAnswerOutcome, all_rules,
 };
 use crate::tui::action::UiCommand;
 use crate::tui::app::screens::Screen;
@@ -39,7 +39,7 @@ const FOREGROUND_RUNS: usize = if IS_OPTIMIZED { 30 } else { 0 };
 const CONFIRMATION_TIME: Duration = Duration::from_secs(1);
 
 /// Begins a round about these rules, or about all of Raft, or else the placement test. An interrupted round continues.
-pub fn open(state: &mut State, about: Vec<Rule>, is_test: bool) {
+pub fn open(state: &mut State, about: Vec<PracticeRule>, is_test: bool) {
     let today = state.today;
     let mastery = store(state).progress().practice_mastery();
     let rules = if about.is_empty() { all_rules(crate::catalog::DEFAULT_PROTOCOL).collect() } else { about };
@@ -55,16 +55,16 @@ pub fn open(state: &mut State, about: Vec<Rule>, is_test: bool) {
 
     let seed = seed(&mastery, today);
     let round = if is_test {
-        Round::placement_test(seed)
+        PracticeRound::placement_test(seed)
     } else {
-        Round::for_rules_deferred(seed, rules, &mastery, today)
+        PracticeRound::for_rules_deferred(seed, rules, &mastery, today)
     };
     begin(state, round.map(|round| Practice::new(PracticeMode::Round(round.into()), is_test)));
     next_case(state);
 }
 
 /// Begins or continues an ordinary round.
-pub(crate) fn open_round(state: &mut State, rules: Vec<Rule>) {
+pub(crate) fn open_round(state: &mut State, rules: Vec<PracticeRule>) {
     let is_test = false;
     open(state, rules, is_test);
 }
@@ -255,7 +255,7 @@ fn answer(state: &mut State, index: usize) {
 }
 
 /// Starts the search for what a wrong answer leads to. Only a question about one node has a run to continue.
-fn find_consequence(round: &Round, index: usize) -> Phase {
+fn find_consequence(round: &PracticeRound, index: usize) -> Phase {
     let Some(case) = round.question().case().cloned() else { return Phase::WrongClusterAnswer };
     Phase::FindingConsequence(spawn(
         async move { Arc::new(WrongAnswerOutcome::of_async(&case, index).await) },
@@ -365,7 +365,7 @@ fn open_lab(state: &mut State) {
     let Some(example) = mistake.example_run() else { return };
     let mut session = example.session.copy_until(example.session.history().cursor());
     let answered = answer_moment(&session, example.before_wrong_answer);
-    let result = session.run(ScriptCommand::Goto(answered as u64), &mut |_| {});
+    let result = session.run(ScriptCommand::Goto(answered), &mut |_| {});
     debug_assert!(result.is_ok(), "the run has been there");
 
     let heading = UiText::plain("round.lab").with("node", mistake.learner_node);
@@ -453,7 +453,7 @@ fn selected_consequence_phase(
 /// outcome has another case in which it does.
 fn consequence_phase(
     aftermath: Arc<WrongAnswerOutcome>,
-    asked: &Case,
+    asked: &PracticeCase,
     index: usize,
     reduced_motion: bool,
 ) -> Phase {

@@ -87,7 +87,7 @@ impl Tradeoffs {
         Some(match kind {
             MenuKind::FaultTargets(FaultAction::Kill) => at_cursor("tradeoffs.menu-kill"),
             MenuKind::FaultTargets(FaultAction::Restart) => at_cursor("tradeoffs.menu-restart"),
-            MenuKind::FaultTargets(FaultAction::Slow(..)) => at_cursor("tradeoffs.menu-slow"),
+            MenuKind::FaultTargets(FaultAction::Slow { .. }) => at_cursor("tradeoffs.menu-slow"),
             MenuKind::FaultTargets(FaultAction::Isolate | FaultAction::Cut) | MenuKind::PartitionSide(_) => {
                 at_cursor("tradeoffs.menu-isolate")
             }
@@ -217,7 +217,7 @@ impl Tradeoffs {
         let (low, high) = SLOW_MS;
         let isolate = self.choose_target(FaultAction::Cut);
         let split = Command::ShowMenu { kind: MenuKind::PartitionSide(NodeSet::default()), selected: 0 };
-        let slow = self.choose_target(FaultAction::Slow(low, high));
+        let slow = self.choose_target(FaultAction::Slow { low, high });
         let heal = self.add_fault(FaultAction::Heal, Target::All);
 
         vec![

@@ -118,7 +118,7 @@ fn row_style(tone: TextRole, theme: Theme) -> Style {
 fn command_of(row: &SheetRow) -> Option<UiCommand> {
     match row.click {
         Click::None => None,
-        Click::ChooseOption(index) => Some(UiCommand::SelectIndex(index)),
+        Click::ChooseOption { index } => Some(UiCommand::SelectIndex(index)),
         Click::ChooseMessage { id } => Some(UiCommand::SelectMessage { id }),
         Click::NextLesson => Some(UiCommand::NextLesson),
         Click::OpenNamedLesson => Some(UiCommand::OpenSelected),

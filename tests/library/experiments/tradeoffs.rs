@@ -305,7 +305,7 @@ fn edit(experiment: &mut Experiment, random: &mut Rng) {
     let [one, two] = [1, 2].map(|count| Target::Nodes((0..count).map(|_| random.one_of(&nodes)).collect()));
     experiment.add_fault(Fault {
         at: 125 * random.below(48) as u64,
-        action: random.one_of(&[Kill, Restart, Isolate, Cut, Slow(80, 120), Heal]),
+        action: random.one_of(&[Kill, Restart, Isolate, Cut, Slow { low: 80, high: 120 }, Heal]),
         target: random.one_of(&[Target::All, Target::Leader, Target::Site(Site::B), one, two]),
     });
 }

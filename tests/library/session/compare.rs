@@ -206,7 +206,7 @@ const BRANCHES: [&str; 10] = [
 fn two_branches_first_differ_where_their_commands_do() {
     let mut session = session("paxos", &[("nodes", "3")]);
     read(&mut session, &BRANCHES);
-    session.compare(Some(OtherRun::Branch(1))).unwrap();
+    session.compare(Some(OtherRun::Branch { index: 1 })).unwrap();
     let told = |aspect| first(twin(&session).first_differences(session.history().cursor()), &session, aspect);
     // The first event is the same in both.
     assert_eq!(
@@ -237,7 +237,7 @@ fn two_branches_first_differ_where_their_commands_do() {
 fn switching_branches_swaps_the_compared_runs() {
     let mut session = session("raft", &[("nodes", "3")]);
     read(&mut session, &["step 2", "branch other", "switch main"]);
-    session.compare(Some(OtherRun::Branch(1))).unwrap();
+    session.compare(Some(OtherRun::Branch { index: 1 })).unwrap();
     read(&mut session, &["step 3"]);
     let position = |session: &Session| {
         let both = twin(session);

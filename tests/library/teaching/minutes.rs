@@ -27,7 +27,7 @@ fn words(blocks: &[Block]) -> usize {
 /// The words that a page adds to the one before it.
 fn new_words(runner: &Runner) -> usize {
     let page = runner.position().page;
-    if let Page::Animation(_) = page {
+    if let Page::Animation { .. } = page {
         return words(&runner.caption());
     }
 

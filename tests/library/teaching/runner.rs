@@ -146,7 +146,10 @@ fn the_solution_plays_after_the_last_hint() {
         assert!(runner.show_next_hint() && page_text(&runner).ends_with(hint));
     }
     assert!(runner.show_next_hint());
-    assert_eq!((runner.position().page, page_text(&runner).as_str()), (Page::Animation(0), "n2 stops."));
+    assert_eq!(
+        (runner.position().page, page_text(&runner).as_str()),
+        (Page::Animation { beat: 0 }, "n2 stops.")
+    );
     runner.advance().unwrap();
     assert_eq!(runner.position().page, Page::Answer);
     assert!(runner.back() && runner.back() && runner.position().page == Page::Exercise);
@@ -206,7 +209,7 @@ fn golf_compares_with_par_once_solved_and_keeps_the_best_score() {
         page_text(&runner)
     );
     assert!(runner.show_next_hint(), "the best way is an animation");
-    assert_eq!(runner.position().page, Page::Animation(0));
+    assert_eq!(runner.position().page, Page::Animation { beat: 0 });
     while runner.advance().is_ok() {}
     let mut again = begin();
     again.resume(&runner.progress_record());

@@ -59,7 +59,7 @@ fn split_at_within(text: &str) -> Option<(&str, &str)> {
 pub(super) fn at(words: &mut CommandWords<'_>) -> Result<ScriptCommand, Diagnostic> {
     let word = words.expect_word("time")?;
     match word.text.strip_suffix("ms").and_then(parse_number) {
-        Some(time) if time <= MAX_TIME_MS => Ok(ScriptCommand::SetClock(time)),
+        Some(time) if time <= MAX_TIME_MS => Ok(ScriptCommand::SetClock { time_ms: time }),
         _ => Err(error_at("error.at", word)),
     }
 }

@@ -22,7 +22,7 @@ pub(super) fn warnings(lesson: &Lesson, playthrough: &Playthrough) -> Vec<Lesson
         && let Ok(mut run) = Session::new(lesson.setup.clone())
     {
         warnings.extend(play(lesson, &mut run, &lesson.setup_commands));
-        let start = ScriptCommand::Goto(run.history().cursor() as u64);
+        let start = ScriptCommand::Goto(run.history().cursor());
         for (index, task) in lesson.tasks.iter().enumerate() {
             if task.goal.as_ref().is_some_and(|goal| goal.start_point == StartPoint::BeforeFirstTask) {
                 run.run(start.clone(), &mut |_| {}).expect("the run has been there");

@@ -91,7 +91,7 @@ impl<'a> Twin<'a> {
     }
 
     fn go_to_counterpart(&mut self, main_moment: MomentId) {
-        let goto = ScriptCommand::Goto(self.counterparts[main_moment] as u64);
+        let goto = ScriptCommand::Goto(self.counterparts[main_moment]);
         let result = self.run.run(goto, &mut |_| {});
         debug_assert!(result.is_ok(), "the twin has been there");
     }

@@ -217,7 +217,7 @@ impl Runner {
             Page::Answer if self.displayed_turn().is_none() && self.facts().twin.is_none() => {
                 Some(self.played().state_before_beat(self.beats_done().checked_sub(1)?).moment)
             }
-            Page::Text | Page::Animation(_) | Page::Answer | Page::Exam | Page::End => None,
+            Page::Text | Page::Animation { .. } | Page::Answer | Page::Exam | Page::End => None,
         }
     }
 

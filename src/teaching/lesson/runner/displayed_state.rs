@@ -26,7 +26,7 @@ impl Runner {
     pub(super) fn displayed_turn(&self) -> Option<&LearnerRun> {
         let turn = self.learner_run()?;
         let is_displayed = match self.page {
-            Page::Text | Page::Animation(_) => false,
+            Page::Text | Page::Animation { .. } => false,
             Page::Exercise => true,
             Page::Answer | Page::Exam | Page::End => self.concludes_with_own_run(self.task_index),
         };
@@ -54,7 +54,7 @@ impl Runner {
     /// The facts before the last change, to mark the differences.
     pub fn facts_before(&self) -> Option<Arc<Facts>> {
         match self.page {
-            Page::Animation(beat) => Some(self.played().state_before_beat(beat).facts.clone()),
+            Page::Animation { beat } => Some(self.played().state_before_beat(beat).facts.clone()),
             Page::Exercise => {
                 let (before, _) = self.learner_run()?.run.history().replay(self.moment_before_last_key()?);
                 Some(Arc::new(before.facts()))
@@ -65,7 +65,7 @@ impl Runner {
 
     /// The part of the run to animate, if the page shows a beat.
     pub fn animation_range(&self) -> Option<AnimationRange<'_>> {
-        let Page::Animation(beat) = self.page else { return None };
+        let Page::Animation { beat } = self.page else { return None };
         Some(AnimationRange {
             history: self.playthrough.run.history(),
             from: self.played().state_before_beat(beat).moment,
@@ -93,7 +93,7 @@ impl Runner {
     /// The index of the beat that led to the state on this page of the task, if any.
     fn newest_beat(&self) -> Option<usize> {
         match self.page {
-            Page::Animation(beat) => Some(beat),
+            Page::Animation { beat } => Some(beat),
             Page::Answer => self.task().beats.len().checked_sub(1),
             Page::Text | Page::Exercise | Page::Exam | Page::End => None,
         }

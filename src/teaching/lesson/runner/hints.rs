@@ -82,7 +82,7 @@ impl Runner {
 
         self.progress_mut().shows_solution = true;
         let first_beat = 0;
-        self.page = Page::Animation(first_beat);
+        self.page = Page::Animation { beat: first_beat };
         true
     }
 

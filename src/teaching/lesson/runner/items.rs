@@ -21,8 +21,8 @@ impl Runner {
             Page::Text => self.task_items(),
             Page::Exercise if self.is_mission() => self.mission_items(),
             Page::Exercise => self.exercise_items(),
-            Page::Animation(_) if self.ends_with_answer_verdict() => self.answer_items(),
-            Page::Animation(_) => self.beat_items(),
+            Page::Animation { .. } if self.ends_with_answer_verdict() => self.answer_items(),
+            Page::Animation { .. } => self.beat_items(),
             Page::Answer => self.answer_items(),
             Page::Exam => self.exam_items(),
             Page::End => return self.end_items(),
@@ -43,7 +43,7 @@ impl Runner {
         for (index, option) in self.answer_options().into_iter().enumerate() {
             let is_selected = self.chosen_option() == Some(index);
             let item = SheetItem::new(TextRole::OpenOption { is_selected }, option);
-            items.push(item.with_key(option_key(index), Click::ChooseOption(index)));
+            items.push(item.with_key(option_key(index), Click::ChooseOption { index }));
         }
         items
     }
@@ -247,7 +247,7 @@ impl Runner {
 
     /// The text that precedes the current beat.
     pub fn previous_text(&self) -> Vec<Block> {
-        let Page::Animation(beat) = self.page else { return Vec::new() };
+        let Page::Animation { beat } = self.page else { return Vec::new() };
         if beat > 0 {
             return self.beat_text(beat - 1);
         }

@@ -89,7 +89,7 @@ impl Runner {
         if let Some(mission) =
             turn.attempt.mission.as_ref().filter(|mission| mission.is_before_start(&turn.run))
         {
-            turn.run.run(ScriptCommand::Goto(mission.start as u64), &mut |_| {})?;
+            turn.run.run(ScriptCommand::Goto(mission.start), &mut |_| {})?;
             result = Err(UiText::plain("mission.at-start").into());
         }
 

@@ -69,7 +69,7 @@ impl Runner {
         let mut paragraphs = Vec::from_iter(self.opening_paragraph());
         match self.page {
             Page::Text | Page::Answer => {}
-            Page::Animation(newest_beat) => {
+            Page::Animation { beat: newest_beat } => {
                 for beat in 0..newest_beat {
                     paragraphs.push(Paragraph::new(EARLIER_CAPTION, self.beat_text(beat)));
                 }
@@ -117,7 +117,7 @@ impl Runner {
 
         let shows_task_text = match self.page {
             Page::Exercise => true,
-            Page::Text | Page::Animation(_) => self.task().kind != TaskKind::Exercise,
+            Page::Text | Page::Animation { .. } => self.task().kind != TaskKind::Exercise,
             Page::Answer | Page::Exam | Page::End => false,
         };
         if !shows_task_text {
@@ -140,7 +140,7 @@ impl Runner {
 
     /// The caption of the current animation. Empty on other pages.
     pub fn caption(&self) -> Vec<Block> {
-        let Page::Animation(beat) = self.page else { return Vec::new() };
+        let Page::Animation { beat } = self.page else { return Vec::new() };
 
         // The solution to a goal may be given as bare commands, without an explanation.
         let task = self.task();
@@ -198,10 +198,12 @@ impl Runner {
         let results = task.options.iter().map(|option| &option.why_wrong).chain([&task.conclusion]);
         match self.page {
             Page::Text | Page::Exercise => vec![&task.text],
-            Page::Animation(_) if self.ends_with_answer_verdict() => {
+            Page::Animation { .. } if self.ends_with_answer_verdict() => {
                 task.beats.iter().map(|beat| &beat.explanation).chain(results).collect()
             }
-            Page::Animation(last) => task.beats.iter().take(last + 1).map(|beat| &beat.explanation).collect(),
+            Page::Animation { beat: last } => {
+                task.beats.iter().take(last + 1).map(|beat| &beat.explanation).collect()
+            }
             Page::Answer => results.collect(),
             Page::Exam => Vec::new(),
             Page::End => {
@@ -287,7 +289,7 @@ impl Runner {
     pub(super) fn answer_statement(&self) -> Option<Vec<Block>> {
         let correct = self.correct_option();
         match (self.page, self.chosen_option()) {
-            (Page::Animation(_), Some(chosen)) => self.quote_option("lesson.you-said", chosen),
+            (Page::Animation { .. }, Some(chosen)) => self.quote_option("lesson.you-said", chosen),
             (Page::Answer, Some(chosen)) if correct == Some(chosen) => {
                 self.quote_option("lesson.right", chosen)
             }

@@ -84,7 +84,7 @@ fn replay_without_bugs(
     start: MomentId,
     moves: &[Move],
 ) -> Result<PlayedTask, CommandError> {
-    run.run(ScriptCommand::Goto(start as u64), &mut |_| {})?;
+    run.run(ScriptCommand::Goto(start), &mut |_| {})?;
     for bug in run.facts().injected_bugs {
         run.apply(&Event::FixBug(bug), &mut |_| {})?;
     }

@@ -17,7 +17,7 @@ impl Runner {
     /// How many characters of the caption to reveal in this state, or `usize::MAX` for all. Sentences appear one by one
     /// as their claims become true.
     pub(super) fn revealed_chars_of(&self, caption: &[Block], facts: &Arc<Facts>) -> usize {
-        let Page::Animation(beat_index) = self.page else { return WHOLE_CAPTION };
+        let Page::Animation { beat: beat_index } = self.page else { return WHOLE_CAPTION };
         if let Some(count) = self.revealed_chars_of_replay(facts) {
             return count;
         }

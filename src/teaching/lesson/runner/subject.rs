@@ -64,7 +64,7 @@ impl Runner {
     pub(super) fn beats_done(&self) -> usize {
         match self.page {
             Page::Text | Page::Exercise => 0,
-            Page::Animation(beat) => (beat + 1).min(self.played().after_beats.len()),
+            Page::Animation { beat } => (beat + 1).min(self.played().after_beats.len()),
             Page::Answer | Page::Exam | Page::End => self.played().after_beats.len(),
         }
     }
@@ -95,7 +95,7 @@ impl Runner {
         let recent_after = match self.page {
             _ if earlier_rows.is_some_and(|rows| rows > 0) => 0,
             Page::Text => origin,
-            Page::Animation(_) => before_last_beat,
+            Page::Animation { .. } => before_last_beat,
             Page::Exercise | Page::Answer | Page::Exam | Page::End => before_beats,
         };
         let span = TrailSpan {

@@ -15,6 +15,6 @@ impl Runner {
 
     /// Whether the page is a beat that ends with the verdict.
     pub(crate) fn ends_with_answer_verdict(&self) -> bool {
-        self.verdict_beat().is_some_and(|beat| self.page == Page::Animation(beat))
+        self.verdict_beat().is_some_and(|beat| self.page == Page::Animation { beat })
     }
 }

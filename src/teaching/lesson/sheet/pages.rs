@@ -39,7 +39,7 @@ pub(crate) fn total_rows(items: &[SheetItem], columns: usize) -> usize {
 
 /// The rows of the largest table or open question, which are of no use in pieces.
 pub(crate) fn largest_unbreakable_block(items: &[SheetItem], columns: usize) -> usize {
-    let is_unbroken = |item: &SheetItem| matches!(item.click, Click::ChooseOption(_)) || is_table(item);
+    let is_unbroken = |item: &SheetItem| matches!(item.click, Click::ChooseOption { .. }) || is_table(item);
     let groups = groups(items).into_iter().filter(|group| group.iter().any(is_unbroken));
     groups.map(|group| rows_of(&group, columns).len()).max().unwrap_or(0)
 }

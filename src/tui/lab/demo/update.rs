@@ -71,8 +71,8 @@ impl Lab {
         match self.run.phases.situation.filter(|open| open.name == situation.name) {
             Some(open) => {
                 // The way through its end leaves any branch of the user's own.
-                self.run_command(ScriptCommand::Goto(open.script_ends_at as u64));
-                self.run_command(ScriptCommand::Goto(open.learner_joins_at as u64));
+                self.run_command(ScriptCommand::Goto(open.script_ends_at));
+                self.run_command(ScriptCommand::Goto(open.learner_joins_at));
             }
             None => self.open_situation(situation),
         }
@@ -154,7 +154,7 @@ impl Lab {
                 if run != editor.session().run_name() {
                     editor.run(ScriptCommand::SwitchBranch(run))?;
                 }
-                editor.run(ScriptCommand::Goto(end as u64))?;
+                editor.run(ScriptCommand::Goto(end))?;
             } else {
                 editor.begin_run(setup.clone())?;
                 for command in moves {

@@ -29,7 +29,7 @@ pub fn update_status(lab: &mut Lab, runner: &mut Runner, columns: u16) -> bool {
     let Some(before) = runner.mission_progress().filter(|_| runner.is_mission()) else { return false };
 
     if before.is_before_start(lab.run.session()) {
-        lab.run_command(ScriptCommand::Goto(before.start as u64));
+        lab.run_command(ScriptCommand::Goto(before.start));
         lab.refuse(UiText::plain("mission.at-start"));
     }
     let (reached_before, in_order_before) = (before.reached_count(), before.goals_reached);

@@ -248,10 +248,10 @@ impl RunEditor<'_> {
             self.run(ScriptCommand::SwitchBranch(target.branch.clone()))?;
         }
 
-        self.run(ScriptCommand::Goto(target.moment as u64))?;
+        self.run(ScriptCommand::Goto(target.moment))?;
         self.withdraw_intervention(undo_point)?;
         if target.time > self.run.session.now() {
-            self.run(ScriptCommand::SetClock(target.time))?;
+            self.run(ScriptCommand::SetClock { time_ms: target.time })?;
         }
 
         self.narrate_as(ReachedBy::Return(undo_point.narration.clone()));

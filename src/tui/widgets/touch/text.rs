@@ -130,7 +130,7 @@ pub fn from_sheet_item(item: SheetItem, catalog: &MessageCatalog) -> Option<Item
     };
     let (name, commands) = match item.click {
         Click::None => (String::new(), vec![]),
-        Click::ChooseOption(index) => (format!("option-{index}"), vec![UiCommand::SelectIndex(index)]),
+        Click::ChooseOption { index } => (format!("option-{index}"), vec![UiCommand::SelectIndex(index)]),
         Click::ChooseMessage { id } => (format!("message-{id}"), vec![UiCommand::SelectMessage { id }]),
         Click::NextLesson => ("go-on".into(), vec![UiCommand::NextLesson]),
         Click::OpenNamedLesson => ("lesson".into(), vec![UiCommand::OpenSelected]),

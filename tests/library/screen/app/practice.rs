@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 use synod::i18n::Language;
 use synod::teaching::practice::{
-    Consequence, MasteryByRule, QUESTIONS_PER_ROUND, Round, all_rules, one_node_rule,
+    Consequence, MasteryByRule, PracticeRound, QUESTIONS_PER_ROUND, all_rules, one_node_rule,
 };
 use synod::tui::app::{State, update};
 use synod::tui::practice::{self, Phase, Practice};
@@ -88,7 +88,8 @@ fn heavy_no_case_of_any_protocol_shows_the_key_of_a_sentence() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_rule_is_mastered_only_after_all_of_its_traps() {
     let mut round =
-        Round::for_rules(1, vec![one_node_rule("commit").unwrap()], &MasteryByRule::default(), 0).unwrap();
+        PracticeRound::for_rules(1, vec![one_node_rule("commit").unwrap()], &MasteryByRule::default(), 0)
+            .unwrap();
     while !round.mastery().is_mastered("commit") {
         assert!(round.asked().len() < 20, "{:?}", round.mastery());
         round.advance().unwrap();
@@ -310,7 +311,7 @@ fn heavy_a_wrong_answer_is_marked_in_words_and_replayed_only_if_it_does_harm() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_first_round_of_raft_reaches_commits_and_sets_no_trap_twice() {
     for seed in 0..6 {
-        let mut round = Round::new(seed, "raft", &MasteryByRule::default()).unwrap();
+        let mut round = PracticeRound::new(seed, "raft", &MasteryByRule::default()).unwrap();
         round.record_answer(true);
         while !round.is_over() {
             round.advance().unwrap();

@@ -153,7 +153,7 @@ fn assert_no_internal_error(app: &mut App, name: &str) {
     // Only a run with other bugs, or another branch, may be unable to follow.
     let session = lab(app).run.session();
     if let Some(twin) =
-        session.twin().filter(|twin| !matches!(twin.other(), OtherRun::Bugs(_) | OtherRun::Branch(_)))
+        session.twin().filter(|twin| !matches!(twin.other(), OtherRun::Bugs(_) | OtherRun::Branch { .. }))
     {
         let refusal = (0..=session.history().len()).find_map(|moment| twin.refusal(moment));
         assert!(refusal.is_none(), "{name}: {refusal:?}");

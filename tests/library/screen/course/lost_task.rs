@@ -304,7 +304,7 @@ fn a_lost_task_keeps_its_instructions_and_gives_its_hints_before_the_solution() 
         }
     }
     press(&mut state, "H enter");
-    assert_eq!(page(&state).page(), Page::Animation(0));
+    assert_eq!(page(&state).page(), Page::Animation { beat: 0 });
 }
 
 #[test]

@@ -108,7 +108,7 @@ fn hints_are_about_the_current_goal_and_then_the_page_shows_the_solution() {
     assert_shows(&mut app, "H H", "Looking for a way");
 
     press(&mut app, "esc H enter");
-    assert_eq!(app.screens.lesson().unwrap().page(), Page::Animation(0));
+    assert_eq!(app.screens.lesson().unwrap().page(), Page::Animation { beat: 0 });
 }
 
 #[test]
@@ -184,7 +184,7 @@ fn a_mission_is_solved_by_touch() {
 /// The caption of the lesson's page, after turning to the next animation.
 fn next_caption(app: &mut App) -> String {
     for _ in 0..3 {
-        if app.screens.lesson().unwrap().page() != Page::Animation(0) {
+        if app.screens.lesson().unwrap().page() != (Page::Animation { beat: 0 }) {
             press(app, "space");
         }
     }

@@ -40,7 +40,7 @@ fn turned(mut state: State, task: &str, page: Page) -> State {
     let open = state.screens.lesson_mut().unwrap();
     // The last beat of a question has its answer.
     let is_merged = page == Page::Answer && open.is_question();
-    let page = if is_merged { Page::Animation(open.runner.task().beats.len() - 1) } else { page };
+    let page = if is_merged { Page::Animation { beat: open.runner.task().beats.len() - 1 } } else { page };
     while open.page() != page {
         if open.page() == Page::Exercise {
             assert!(open.runner.show_solution());
@@ -85,7 +85,7 @@ fn find(rows: &[String], text: &str) -> (i32, i32) {
 #[test]
 fn only_the_home_screen_of_a_large_terminal_has_a_ring() {
     for (mut state, is_lesson) in
-        [(home(Language::En), false), (at("kill-a-leader", "vote", Page::Animation(0)), true)]
+        [(home(Language::En), false), (at("kill-a-leader", "vote", Page::Animation { beat: 0 }), true)]
     {
         for (size, has_lanes) in [((80, 24), true), ((120, 35), true), ((119, 50), true), ((120, 36), false)]
         {
@@ -124,7 +124,7 @@ fn the_cards_keep_their_style_and_their_columns_throughout_a_lesson() {
 #[test]
 fn a_long_question_takes_no_part_from_the_picture() {
     assert_shows(
-        &mut at("raft-commit", "lost-answer", Page::Animation(0)),
+        &mut at("raft-commit", "lost-answer", Page::Animation { beat: 0 }),
         &["AppendEntries", "committed, but", "+50 waiting"],
     );
 }
@@ -181,7 +181,7 @@ fn two_majorities_are_shown_with_the_node_in_both() {
 
 #[test]
 fn a_heartbeat_refills_every_timer() {
-    let mut pages = [0, 1].map(|beat| at("kill-a-leader", "phases", Page::Animation(beat)));
+    let mut pages = [0, 1].map(|beat| at("kill-a-leader", "phases", Page::Animation { beat }));
     assert_shows(&mut pages[0], &["heartbeat", "━━"]);
 
     for size in SIZES.thin(3) {
@@ -198,14 +198,15 @@ fn a_heartbeat_refills_every_timer() {
 
 #[test]
 fn a_denied_vote_is_shown_with_both_logs() {
-    let mut state = at("raft-election-restriction", "rule", Page::Animation(0));
+    let mut state = at("raft-election-restriction", "rule", Page::Animation { beat: 0 });
     assert_shows(&mut state, &["vote denied", "RequestVote", "◷", "n2 t1 +50", "n3 candidate", "n3\n"]);
 }
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_overlap_below_a_table_names_its_nodes() {
-    let seen = screen(&mut unfocused_at("paxos-adopt", "protected", Page::Animation(0)), (80, 24)).join("\n");
+    let seen = screen(&mut unfocused_at("paxos-adopt", "protected", Page::Animation { beat: 0 }), (80, 24))
+        .join("\n");
     assert!(seen.contains("ballot 1.n5: n2 and n3 are in both majorities") && !seen.contains('◂'), "{seen}");
 }
 
@@ -235,23 +236,26 @@ fn an_induction_is_one_key_behind_its_idea() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_rejections_and_promises_of_a_text_are_shown() {
     assert_shows(
-        &mut at("paxos-duel", "nearly", Page::Animation(1)),
+        &mut at("paxos-duel", "nearly", Page::Animation { beat: 1 }),
         &["preempted", "promised 2.n3 │ │ promised 2.n3", "Reject"],
     );
     assert_shows(
-        &mut at("broken-first-come", "beside", Page::Animation(0)),
+        &mut at("broken-first-come", "beside", Page::Animation { beat: 0 }),
         &["promised 3.n3 │ │ promised 3.n3", "Reject"],
     );
     assert_shows(
-        &mut at("broken-repair-ladder", "numbers", Page::Animation(0)),
+        &mut at("broken-repair-ladder", "numbers", Page::Animation { beat: 0 }),
         &["promised 2.n2", "Reject"],
     );
-    assert_shows(&mut at("paxos-crash", "reboot", Page::Animation(0)), &["promised 2.n3", "Reject"]);
+    assert_shows(&mut at("paxos-crash", "reboot", Page::Animation { beat: 0 }), &["promised 2.n3", "Reject"]);
 }
 
 #[test]
 fn a_log_is_compared_with_the_slots_of_multi_paxos() {
-    assert_shows(&mut at("paxos-stable-leader", "number", Page::Animation(0)), &["t1 +20", "1.n3 +20"]);
+    assert_shows(
+        &mut at("paxos-stable-leader", "number", Page::Animation { beat: 0 }),
+        &["t1 +20", "1.n3 +20"],
+    );
 }
 
 #[test]
@@ -262,7 +266,7 @@ fn a_question_about_code_shows_the_faulty_line() {
 
 #[test]
 fn each_side_of_a_partition_has_its_own_label() {
-    let state = at("paxos-duel", "next-cat", Page::Animation(0));
+    let state = at("paxos-duel", "next-cat", Page::Animation { beat: 0 });
     assert_wall_separates(state, &["n1 proposer", "minority"], &["n2 acceptor", "majority"]);
 }
 
@@ -341,8 +345,8 @@ fn optional_lessons_show_what_their_texts_argue_from() {
     for (id, task, page, part) in [
         ("old-leader", "late", Page::Text, "success"),
         ("raft-retry", "number", Page::Answer, "│ balance 110"),
-        ("price", "takeover", Page::Animation(0), "lacks a confirmed write"),
-        ("disturber", "with-write", Page::Animation(1), "n2 t1 +20"),
+        ("price", "takeover", Page::Animation { beat: 0 }, "lacks a confirmed write"),
+        ("disturber", "with-write", Page::Animation { beat: 1 }, "n2 t1 +20"),
         ("raft-membership", "overlap", Page::Text, "in both: n2"),
     ]
     .thin(3)
@@ -406,20 +410,20 @@ pub fn turn_page(state: &mut State) -> bool {
 
 #[test]
 fn a_ballot_is_preempted_once_the_bug_is_removed() {
-    assert_shows(&mut at("broken-first-come", "beside", Page::Animation(0)), &["preempted"]);
+    assert_shows(&mut at("broken-first-come", "beside", Page::Animation { beat: 0 }), &["preempted"]);
 }
 
 #[test]
 fn a_read_is_shown_as_an_entry_or_with_its_heartbeats() {
-    assert_shows(&mut at("three-reads", "two-ways", Page::Animation(0)), &["t1 read"]);
+    assert_shows(&mut at("three-reads", "two-ways", Page::Animation { beat: 0 }), &["t1 read"]);
 
-    let seen = picture(&mut at("three-reads", "two-ways", Page::Animation(1)), SIZES[0]);
+    let seen = picture(&mut at("three-reads", "two-ways", Page::Animation { beat: 1 }), SIZES[0]);
     assert_eq!(seen.lines().find(|row| row.contains("heartbeat")).unwrap().matches('▶').count(), 2, "{seen}");
 }
 
 #[test]
 fn compared_runs_keep_their_borders() {
-    let seen = picture(&mut at("paxos-stable-leader", "two-banks", Page::Animation(0)), SIZES[0]);
+    let seen = picture(&mut at("paxos-stable-leader", "two-banks", Page::Animation { beat: 0 }), SIZES[0]);
     assert!(seen.contains("n2 follower╮"), "{seen}");
     assert_eq!(seen.matches('╭').count(), seen.matches('╮').count(), "{seen}");
 }
@@ -432,12 +436,12 @@ fn the_legend_explains_the_term_of_a_snapshot() {
 
 #[test]
 fn a_balance_keeps_its_name_during_a_membership_change() {
-    assert_shows(&mut at("raft-membership", "list", Page::Animation(0)), &["balance 100"]);
+    assert_shows(&mut at("raft-membership", "list", Page::Animation { beat: 0 }), &["balance 100"]);
 }
 
 #[test]
 fn an_aborted_transaction_is_not_called_finished() {
-    assert_shows(&mut at("all-or-nothing", "veto", Page::Animation(0)), &["Aborted"]);
+    assert_shows(&mut at("all-or-nothing", "veto", Page::Animation { beat: 0 }), &["Aborted"]);
 }
 
 /// The pages of a lesson on which a row of messages is written as text.

@@ -52,8 +52,8 @@ fn seen(buffer: &Buffer, area: Area) -> String {
 fn required_texts(story: &LessonScreen) -> Vec<String> {
     let caption = story.runner.caption();
     let task = story.runner.task();
-    let has_verdict =
-        task.kind == TaskKind::Predict && story.page() == Page::Animation(task.beats.len().saturating_sub(1));
+    let has_verdict = task.kind == TaskKind::Predict
+        && story.page() == Page::Animation { beat: task.beats.len().saturating_sub(1) };
     if !caption.is_empty() && !has_verdict {
         return vec![plain_lines(&caption).join(" ")];
     }

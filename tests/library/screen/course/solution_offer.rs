@@ -48,7 +48,7 @@ fn in_every_exercise_and_mission_only_enter_plays_the_solution() {
                 let text = ask_for_every_hint(&mut state);
                 assert!(text.contains(OFFER) && text.contains("enter watch the solution"), "{text}");
                 press(&mut state, "enter");
-                assert_eq!(page(&state).page(), Page::Animation(0), "{text}");
+                assert_eq!(page(&state).page(), Page::Animation { beat: 0 }, "{text}");
             }
         }
     });
@@ -82,5 +82,5 @@ fn on_a_phone_another_button_accepts() {
     tap(&mut state, &["hint"; 4]);
     assert_eq!(page(&state).page(), Page::Exercise);
     tap(&mut state, &["solution"]);
-    assert_eq!(page(&state).page(), Page::Animation(0));
+    assert_eq!(page(&state).page(), Page::Animation { beat: 0 });
 }

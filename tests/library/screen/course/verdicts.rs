@@ -26,7 +26,7 @@ fn page(app: &App) -> &LessonScreen {
 /// Gives an answer, and turns to the last beat.
 fn answer(app: &mut App, option: usize) {
     press(app, &format!("{} →", option + 1));
-    while page(app).page() != Page::Animation(page(app).runner.task().beats.len() - 1) {
+    while page(app).page() != (Page::Animation { beat: page(app).runner.task().beats.len() - 1 }) {
         press(app, "→");
     }
 }

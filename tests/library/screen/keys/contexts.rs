@@ -109,7 +109,7 @@ contexts! {
     Kind::Lesson(Page::Text) =>
         (Pages, "", "@quorum/guarantees")
         (List, "", "@quorum/rooms ↓"),
-    Kind::Lesson(Page::Animation(_)) =>
+    Kind::Lesson(Page::Animation { .. }) =>
         (Pages, "", "@quorum/petty")
         (Pages, "", "@quorum/petty space")
         (Pages, "@paxos-duel/nearly space", "w"),

@@ -66,7 +66,7 @@ fn pages_of_layout(runner: &Runner) -> Vec<Page> {
 
     let first_page = if runner.task().kind == TaskKind::Exercise { Page::Exercise } else { Page::Text };
     let mut pages = vec![first_page];
-    pages.extend((0..runner.task().beats.len()).map(Page::Animation));
+    pages.extend((0..runner.task().beats.len()).map(|beat| Page::Animation { beat }));
     pages.push(Page::Answer);
     if runner.is_last_task() && runner.lesson.exam.is_none() {
         pages.push(Page::End);

@@ -57,7 +57,7 @@ pub fn matching(
     let is_name = !listed.is_empty()
         || results
             .iter()
-            .any(|result| result.name_matches_all_terms && matches!(result.target, MatchTarget::Item(_)));
+            .any(|result| result.name_matches_all_terms && matches!(result.target, MatchTarget::Item { .. }));
     let is_title = results.first().is_some_and(|result| result.name_matches_all_terms);
     let guess = if is_name || is_title { None } else { best_by_words(items, main_items, index, typed) };
     listed.extend(guess.map(|position| (Tier::RelatedMain, items[position].clone())));
@@ -66,7 +66,7 @@ pub fn matching(
     let mut verbs: Vec<&str> = Vec::new();
     for result in results {
         match (result.target, lesson_language) {
-            (MatchTarget::Item(position), _) if !is_exact(&items[position]) && guess != Some(position) => {
+            (MatchTarget::Item { position }, _) if !is_exact(&items[position]) && guess != Some(position) => {
                 let verb = line(&items[position]).and_then(|line| line.split_whitespace().next());
                 let similar = verbs.iter().filter(|earlier| Some(**earlier) == verb).count();
                 verbs.extend(verb);
@@ -87,7 +87,7 @@ pub fn matching(
                 lessons += 1;
                 listed.push((Tier::Related, palette::lesson_item(card, language)));
             }
-            (MatchTarget::Item(_) | MatchTarget::Lesson(_), _) => {}
+            (MatchTarget::Item { .. } | MatchTarget::Lesson(_), _) => {}
         }
     }
 
@@ -124,7 +124,7 @@ fn best_by_words(
         let mut named = Vec::new();
         // The space keeps the word from being completed.
         for result in index.search(&format!("{word} "), items, describe) {
-            if let MatchTarget::Item(position) = result.target
+            if let MatchTarget::Item { position } = result.target
                 && result.name_matches_all_terms
                 && is_action(position)
             {

@@ -42,5 +42,5 @@ pub fn go_to_step(
     };
 
     let Some(target) = target else { return refuse("notice.no-message") };
-    allow_if(target != current, LabCommand::Run(ScriptCommand::Goto(target as u64)), "notice.here")
+    allow_if(target != current, LabCommand::Run(ScriptCommand::Goto(target)), "notice.here")
 }

@@ -37,7 +37,7 @@ impl<'a> Side<'a> {
         let history = run.session().history();
 
         let [title, other_title] = match other.kind {
-            OtherRun::Branch(_) => twin.names(history, catalog),
+            OtherRun::Branch { .. } => twin.names(history, catalog),
             OtherRun::Bugs(_) | OtherRun::SameFaults(Variation::Bugs) => {
                 [&**run.facts(), &other.facts].map(|facts| bugs_title(facts, catalog))
             }

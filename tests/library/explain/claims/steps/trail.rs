@@ -201,7 +201,7 @@ fn refute(protocol: &str) {
         // Each jump comes from another branch.
         for _ in 0..3 {
             let (moment, expected) = random.one_of(&seen);
-            lab.run_command(ScriptCommand::Goto(moment as u64));
+            lab.run_command(ScriptCommand::Goto(moment));
             repeat_last_step(&mut lab);
             assert_eq!(lab.run.cache().trail.rows, expected, "seed {seed}, moment {moment}");
             lab.run_command(Event::Crash(NodeId::new(2).unwrap()).into());

@@ -26,7 +26,7 @@ pub fn win_after(player: &Player, moves: &[Event], attempts: usize) -> bool {
 
     let mut random = Rng(0);
     (0..attempts).any(|_| {
-        runner.change_learner_run(|run| run.run(ScriptCommand::Goto(start as u64), &mut |_| {})).unwrap();
+        runner.change_learner_run(|run| run.run(ScriptCommand::Goto(start), &mut |_| {})).unwrap();
         attempt(runner, &solution, &mut random)
     })
 }
