@@ -17,7 +17,7 @@ use crate::util::text_layout::width;
 
 /// The columns of the node table that are shown before the entries.
 const STATE_COLUMNS: [&str; 6] = ["role", "term", "view", "promise", "accepted", "balance"];
-/// A grid has at least this many columns after its focus, if the log is that long.
+/// A grid has at least this many columns after its anchor, if the log is that long.
 const GRID_REACH: u64 = 32;
 const COMMITTED: &str = "✓";
 /// Sizes in the SVG, in pixels.
@@ -256,10 +256,10 @@ fn table_after(history: &History, step: u64) -> NodeTable {
     let (sim, _) = history.replay(moment);
     let facts = sim.facts();
 
-    // A grid has only the columns around its focus, so the focus is moved to show the end of a long log.
+    // A grid has only the columns around its anchor, so the anchor is moved to show the end of a long log.
     let grid_len = overview::after_step_from_facts(history, moment, None, &facts, None).table.grid.len;
-    let focus_position = grid_len.saturating_sub(GRID_REACH).max(1);
-    overview::after_step_from_facts(history, moment, None, &facts, Some(focus_position)).table
+    let anchor = grid_len.saturating_sub(GRID_REACH).max(1);
+    overview::after_step_from_facts(history, moment, None, &facts, Some(anchor)).table
 }
 
 /// The entries in the columns of the final table that were overwritten in this step or later.
@@ -281,7 +281,7 @@ fn replaced_since(first_step: u64, history: &History, table: &NodeTable) -> Vec<
                 moment,
                 Some(&before),
                 &after,
-                Some(table.grid.focus),
+                Some(table.grid.anchor),
             );
             replaced.extend(overview.table.grid.replaced);
         }

@@ -1,8 +1,8 @@
 //! Computes the [`Overview`] of a state, with the changes of the last step marked.
 //!
 //! An overview is what the lab shows besides the map: the progress of each election or write, and a table with a row
-//! for each node. The protocol builds it from the state and from the messages that were sent recently. The *focus
-//! position* is the log index that the table must keep in view.
+//! for each node. The protocol builds it from the state and from the messages that were sent recently. The *anchor*
+//! is the log index that the table must keep in view.
 
 use crate::catalog;
 use crate::explain::pseudocode::CheckChangedByBug;
@@ -31,17 +31,17 @@ fn facts_at(history: &History, moment: MomentId) -> Facts {
     sim.facts()
 }
 
-/// Like [`at`], given the facts before and after the step that led to the moment. `focus_position` is the grid position
+/// Like [`at`], given the facts before and after the step that led to the moment. `anchor` is the grid position
 /// to show instead of the one in play.
 pub fn after_step_from_facts(
     history: &History,
     moment: MomentId,
     before: Option<&Facts>,
     facts: &Facts,
-    focus_position: Option<u64>,
+    anchor: Option<u64>,
 ) -> Overview {
     let before = before.map(|facts| EarlierState { facts, table: None });
-    after_step(history, moment, &RecentMessages::up_to(history, moment), before, facts, focus_position, None)
+    after_step(history, moment, &RecentMessages::up_to(history, moment), before, facts, anchor, None)
 }
 
 /// The state before a step, or before all steps of a key.
@@ -60,15 +60,15 @@ pub(crate) fn after_step(
     recent: &RecentMessages,
     before: Option<EarlierState<'_>>,
     facts: &Facts,
-    focus_position: Option<u64>,
+    anchor: Option<u64>,
     explained: Option<&dyn AnyEnvelope>,
 ) -> Overview {
     let sent = &recent.messages;
-    let focus_position = focus_position.or_else(|| changed_log_end(before?.facts, facts));
+    let anchor = anchor.or_else(|| changed_log_end(before?.facts, facts));
     let mut overview = catalog::overview(&OverviewInput {
         facts,
         recent_messages: sent,
-        focus_position,
+        anchor,
         recent_steps: &recent.steps,
         explained_message: explained,
     });
@@ -82,7 +82,7 @@ pub(crate) fn after_step(
     let Some(before) = before else { return overview };
 
     // The changes are found by comparing with the earlier table, scrolled to the same position.
-    let focus_position = overview.table.grid.focus;
+    let anchor = overview.table.grid.anchor;
     if let Some(table) = before.table.filter(|table| table.grid.covers(&overview.table.grid)) {
         overview.table.mark_changes(table);
     } else {
@@ -92,7 +92,7 @@ pub(crate) fn after_step(
         let source = OverviewInput {
             facts: before.facts,
             recent_messages: sent_before,
-            focus_position: Some(focus_position),
+            anchor: Some(anchor),
             recent_steps: steps,
             explained_message: None,
         };

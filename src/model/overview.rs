@@ -34,9 +34,9 @@ pub(crate) use table::ReplacedEntry;
 pub use table::{BallotSummary, Grid, GridColumn, NodeRow, NodeTable, StateCell, StateColumn, Tile};
 pub(crate) use table::{CardKind, TileShortForm};
 
-/// The greatest number of grid columns that are computed on each side of the focus.
+/// The greatest number of grid columns that are computed on each side of the anchor.
 const GRID_REACH: u64 = 32;
-/// The least number of grid columns before the focus. A screen shows more only if few columns follow the focus.
+/// The least number of grid columns before the anchor. A screen shows more only if few columns follow the anchor.
 const GRID_CONTEXT: u64 = 4;
 
 /// What an [`Overview`] is computed from.
@@ -48,7 +48,7 @@ pub struct OverviewInput<'a> {
     /// a promise for an earlier ballot. Empty if the past is unknown.
     pub recent_messages: &'a [Arc<dyn AnyEnvelope>],
     /// The grid position to show, or `None` to let the protocol choose.
-    pub focus_position: Option<u64>,
+    pub anchor: Option<u64>,
     /// The steps that have sent those messages, oldest first.
     pub(crate) recent_steps: &'a [RecentStep],
     /// The message that the screen explains. If its round is open, the overview has that round.
@@ -78,7 +78,7 @@ impl<'a> OverviewInput<'a> {
         OverviewInput {
             facts,
             recent_messages: &[],
-            focus_position: None,
+            anchor: None,
             recent_steps: &[],
             explained_message: None,
         }
@@ -106,17 +106,16 @@ impl<'a> OverviewInput<'a> {
         has_happened(Event::Drop(id)) && !has_happened(Event::Duplicate(id))
     }
 
-    /// Returns the focus of a grid with `len` positions, and the positions around it. `default_focus` is used
+    /// Returns the anchor of a grid with `len` positions, and the positions around it. `default_anchor` is used
     /// unless the source asks for a position.
-    pub(crate) fn grid_window(&self, len: u64, default_focus: u64) -> (u64, RangeInclusive<u64>) {
-        let focus = self.focus_position.unwrap_or(default_focus).clamp(1, len.max(1));
-        let last = (focus + GRID_REACH).min(len);
+    pub(crate) fn grid_window(&self, len: u64, default_anchor: u64) -> (u64, RangeInclusive<u64>) {
+        let anchor = self.anchor.unwrap_or(default_anchor).clamp(1, len.max(1));
+        let last = (anchor + GRID_REACH).min(len);
 
-        // A table that is scrolled to a position may end there. Otherwise the columns after the focus come first.
-        let after = last.saturating_sub(focus);
-        let before =
-            if self.focus_position.is_some() { GRID_REACH } else { (GRID_REACH - after).max(GRID_CONTEXT) };
-        (focus, focus.saturating_sub(before).max(1)..=last)
+        // A table that is scrolled to a position may end there. Otherwise the columns after the anchor come first.
+        let after = last.saturating_sub(anchor);
+        let before = if self.anchor.is_some() { GRID_REACH } else { (GRID_REACH - after).max(GRID_CONTEXT) };
+        (anchor, anchor.saturating_sub(before).max(1)..=last)
     }
 }
 

@@ -32,8 +32,6 @@ pub enum VoteStatus {
 /// One node's attempt to collect a quorum.
 #[derive(Debug)]
 pub struct VoteCollection {
-    /// The node that is collecting votes.
-    pub collector: NodeId,
     /// What it counts.
     pub counted: Counted,
     /// The title, which names the term, the ballot or the like.
@@ -99,7 +97,6 @@ impl VoteCollection {
         answer: impl Fn(&NodeFacts) -> VoteStatus,
     ) -> VoteCollection {
         VoteCollection {
-            collector: node.id,
             counted,
             question: UiText::plain(counted.question_key()).with("what", subject).with("node", node.id),
             needed: facts.config.quorum(),

@@ -208,7 +208,7 @@ pub fn judge_text(
 
 /// The worst run of a trace, set to open at its worst problem.
 pub(crate) fn worst_run(files: &[String]) -> Result<Recording, JudgeError> {
-    Ok(run_to_show(files)?.into_focused_recording())
+    Ok(run_to_show(files)?.into_recording_for_lab())
 }
 
 /// Like [`worst_run`], but also returns the lines of the run's report.
@@ -218,7 +218,7 @@ pub(crate) fn worst_run_with_report(
 ) -> Result<(Recording, Vec<String>), Diagnostic> {
     let run = run_to_show(files).map_err(JudgeError::into_diagnostic)?;
     let lines = run.report_lines(catalog);
-    Ok((run.into_focused_recording(), lines))
+    Ok((run.into_recording_for_lab(), lines))
 }
 
 /// The position of the first run with the most serious result.
@@ -261,7 +261,7 @@ pub fn read_single_run(names: &str) -> Result<Recording, Diagnostic> {
     let input = TraceFiles::open(&files, &options.renames).map_err(|note| *note.diagnostic)?;
 
     let runs = reading::choose(input, &options).map_err(JudgeError::into_diagnostic)?;
-    Ok(worst_as_read(runs)?.into_focused_recording())
+    Ok(worst_as_read(runs)?.into_recording_for_lab())
 }
 
 /// Returns an error unless every name is a rule or guarantee of the protocol.
@@ -558,7 +558,7 @@ impl Judgement {
     }
 
     /// The step to look at, and the catalog key of the message to show there.
-    fn focus(&self) -> Option<(u64, &'static str)> {
+    fn opening_step(&self) -> Option<(u64, &'static str)> {
         if !self.doubts.is_empty() {
             return None;
         }
@@ -583,8 +583,8 @@ impl Judgement {
     }
 
     /// The trace, set to open at the worst problem.
-    fn into_focused_recording(mut self) -> Recording {
-        let opening_step = self.focus();
+    fn into_recording_for_lab(mut self) -> Recording {
+        let opening_step = self.opening_step();
         let doubt_notice = self.doubts.first().map(Doubt::notice_key);
 
         let mut recording = std::mem::take(self.recording_mut());
@@ -601,6 +601,6 @@ impl Judgement {
 
     /// The location of the worst problem, as `file:line`.
     pub fn problem_location(&self) -> Option<String> {
-        self.focus().map(|(step, _)| self.location_of(step))
+        self.opening_step().map(|(step, _)| self.location_of(step))
     }
 }

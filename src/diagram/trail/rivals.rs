@@ -55,7 +55,8 @@ impl Elections {
         if wins.peek().is_some() {
             wins.all(|win| win.node != node).then_some(RivalStatus::Defeated)
         } else {
-            past.any(|milestone| milestone.node != node).then_some(RivalStatus::Competing(rank))
+            past.any(|milestone| milestone.node != node)
+                .then_some(RivalStatus::Competing { earlier_candidates: rank })
         }
     }
 

@@ -132,8 +132,8 @@ impl UnexplainedRead<'_> {
     /// Explains a stale read by the request whose reply made its value outdated.
     pub fn explain_stale(self, requests: &mut [KeyRequest]) -> LinearizabilityViolation {
         match self.newer_request(requests) {
-            Some(newer) => LinearizabilityViolation::StaleRead(newer, self.number),
-            None => LinearizabilityViolation::UnexplainedReply(self.number),
+            Some(newer) => LinearizabilityViolation::StaleRead { newer, read: self.number },
+            None => LinearizabilityViolation::UnexplainedReply { request: self.number },
         }
     }
 
@@ -162,8 +162,10 @@ impl UnexplainedRead<'_> {
         }
 
         match self.disagreeing_read(requests, &self.with_writes_only(requests)) {
-            Some(other_read) => LinearizabilityViolation::ConflictingValues(other_read, self.number),
-            None => LinearizabilityViolation::UnexplainedReply(self.number),
+            Some(other_read) => {
+                LinearizabilityViolation::ConflictingValues { first: other_read, second: self.number }
+            }
+            None => LinearizabilityViolation::UnexplainedReply { request: self.number },
         }
     }
 

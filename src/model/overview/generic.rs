@@ -2,7 +2,7 @@
 //!
 //! An overview is what the screen shows about a cluster: the *rounds* in progress, such as elections, and a table
 //! with a row for each node. The table has columns for the node's state, and a *grid* with one *tile* for each log
-//! entry. Only a window of the grid is built, around the position that must be visible, its *focus*.
+//! entry. Only a window of the grid is built, around the position that must be visible, its *anchor*.
 
 use super::{
     AwaitedReply, ChangeSummary, Grid, GridColumn, NodeRow, NodeTable, Overview, OverviewInput,
@@ -39,8 +39,8 @@ fn node_table(source: &OverviewInput<'_>) -> NodeTable {
 
     let grid = match logs.iter().map(Log::last_index).max() {
         Some(len) => {
-            let default_focus = len;
-            log_grid(source, "table.index", (len, default_focus), |node, index| {
+            let default_anchor = len;
+            log_grid(source, "table.index", (len, default_anchor), |node, index| {
                 entry_tile(node, index, &logs)
             })
         }
@@ -106,14 +106,14 @@ fn collection_round(node: &NodeFacts, facts: &Facts) -> Option<TrackedRound> {
     Some(TrackedRound { reply_boxes: Some(boxes), ..round })
 }
 
-/// Builds the columns around the focus of a grid with `len` positions. The text `heading` takes the argument `index`.
+/// Builds the columns around the anchor of a grid with `len` positions. The text `heading` takes the argument `index`.
 pub(crate) fn log_grid(
     source: &OverviewInput<'_>,
     heading: &'static str,
-    (len, default_focus): (u64, u64),
+    (len, default_anchor): (u64, u64),
     tile: impl Fn(&NodeFacts, u64) -> Option<Tile>,
 ) -> Grid {
-    let (focus, window) = source.grid_window(len, default_focus);
+    let (anchor, window) = source.grid_window(len, default_anchor);
 
     // Unused positions at either end are left out, but a gap stays, and an empty grid still shows one heading.
     let mut columns: Vec<GridColumn> =
@@ -125,9 +125,9 @@ pub(crate) fn log_grid(
         .collect();
     columns.retain(|column| (used.first()..=used.last()).contains(&Some(&column.position)));
     if columns.is_empty() {
-        columns.push(grid_column(source.facts, heading, focus, &tile));
+        columns.push(grid_column(source.facts, heading, anchor, &tile));
     }
-    Grid { len, focus, columns, ..Grid::default() }
+    Grid { len, anchor, columns, ..Grid::default() }
 }
 
 /// Builds the column at one position of a grid, with the tile of each node.

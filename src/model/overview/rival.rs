@@ -12,8 +12,8 @@ pub(crate) struct Candidacy {
 /// Why a candidate lacks the color of its term. A lone candidate and a winner have that color.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum RivalStatus {
-    /// Nobody has won the term, and this many candidates began before this one.
-    Competing(usize),
+    /// Nobody has won the term.
+    Competing { earlier_candidates: usize },
     /// Another node has won the term.
     Defeated,
 }

@@ -114,7 +114,7 @@ fn times_executed(node: &NodeFacts, command: &Command) -> usize {
 fn table(source: &OverviewInput<'_>, writes: &[&Request]) -> NodeTable {
     let facts = source.facts;
     let len = facts.nodes.iter().map(|node| executed(node).last_index()).max().unwrap_or(0);
-    let focus = len;
+    let anchor = len;
 
     // The number of a column is its priority: if space is short, the columns with the lowest ones stay.
     let columns = vec![
@@ -127,7 +127,7 @@ fn table(source: &OverviewInput<'_>, writes: &[&Request]) -> NodeTable {
         legend: "table.legend-commands".into(),
         rows: facts.nodes.iter().map(row).collect(),
         columns,
-        grid: log_grid(source, "table.index", (len, focus), |node, index| tile(node, index, writes))
+        grid: log_grid(source, "table.index", (len, anchor), |node, index| tile(node, index, writes))
             .with_log_ends(facts, |node| executed(node).last_index()),
         ..NodeTable::default()
     }

@@ -291,7 +291,7 @@ fn table(source: &OverviewInput<'_>) -> NodeTable {
         .iter()
         .filter_map(|node| node.state_as::<TwoPhaseCommit>().disk.transactions.keys().next_back());
     let len = last_numbers.max().copied().unwrap_or(0);
-    let focus = len;
+    let anchor = len;
 
     // The numbers are priorities: if space is short, the columns with the lowest ones stay.
     let balance = StateColumn::of_field(&BALANCE, 1, facts);
@@ -307,7 +307,7 @@ fn table(source: &OverviewInput<'_>) -> NodeTable {
         legend: "table.legend-transactions".into(),
         rows: facts.nodes.iter().map(row).collect(),
         columns,
-        grid: log_grid(source, "table.transaction", (len, focus), tile),
+        grid: log_grid(source, "table.transaction", (len, anchor), tile),
         ..NodeTable::default()
     }
 }

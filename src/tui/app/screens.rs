@@ -164,10 +164,6 @@ impl Screens {
         }
     }
 
-    pub fn open_overlay(&mut self, overlay: Overlay) {
-        self.open(Screen::Overlay(Box::new(overlay)));
-    }
-
     /// Removes the screen on a level and everything above it.
     fn close(&mut self, level: Level) -> Option<Screen> {
         let index = self.open.iter().position(|screen| screen.level() == level)?;

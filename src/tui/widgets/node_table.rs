@@ -271,7 +271,7 @@ impl<'a> TableView<'a> {
             }
         }
 
-        let has_grid = self.shows_grid && self.table.grid.focus > 0;
+        let has_grid = self.shows_grid && self.table.grid.anchor > 0;
         let share = (usize::from(table_width) * 7 / 16).min(AMPLE_GRID_WIDTH);
         let reserved = if has_grid { self.min_grid_width.map_or(share, usize::from) } else { 0 };
         columns.sort_by_key(|placed| (!placed.is_pinned, placed.column.priority));

@@ -237,13 +237,19 @@ fn a_contradiction_names_the_answers_that_show_it() {
         clients.violation
     };
     assert_eq!(told(&["x=1: done", "x=1: done", "x: 1"]), None);
-    assert_eq!(told(&["x=1: done", "x=2: done", "x: 1"]), Some(LinearizabilityViolation::StaleRead(1, 2)));
-    assert_eq!(told(&["x=1: done", "x=2", "x: 2", "x: 1"]), Some(LinearizabilityViolation::StaleRead(2, 3)));
+    assert_eq!(
+        told(&["x=1: done", "x=2: done", "x: 1"]),
+        Some(LinearizabilityViolation::StaleRead { newer: 1, read: 2 })
+    );
+    assert_eq!(
+        told(&["x=1: done", "x=2", "x: 2", "x: 1"]),
+        Some(LinearizabilityViolation::StaleRead { newer: 2, read: 3 })
+    );
     assert_eq!(
         told(&["x=1", "x=2", "x: 2", "x: 1", "x: 2"]),
-        Some(LinearizabilityViolation::StaleRead(3, 4))
+        Some(LinearizabilityViolation::StaleRead { newer: 3, read: 4 })
     );
-    assert_eq!(told(&["x=1: done", "x: 7"]), Some(LinearizabilityViolation::UnexplainedReply(1)));
+    assert_eq!(told(&["x=1: done", "x: 7"]), Some(LinearizabilityViolation::UnexplainedReply { request: 1 }));
     // Two keys are independent.
     assert_eq!(told(&["x=1: done", "y=1: done", "y: 1", "x: 1"]), None);
 }
@@ -286,7 +292,10 @@ fn all_clients_get_the_same_requested_value() {
     assert_eq!(all(&[("X", true), ("X", true)]), None);
     assert_eq!(
         all(&[("X", true), ("X", true), ("Y", true)]),
-        Some(LinearizabilityViolation::ConflictingValues(0, 2))
+        Some(LinearizabilityViolation::ConflictingValues { first: 0, second: 2 })
     );
-    assert_eq!(all(&[("X", true), ("Z", false)]), Some(LinearizabilityViolation::UnexplainedReply(1)));
+    assert_eq!(
+        all(&[("X", true), ("Z", false)]),
+        Some(LinearizabilityViolation::UnexplainedReply { request: 1 })
+    );
 }

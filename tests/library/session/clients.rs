@@ -83,7 +83,7 @@ fn a_read_misses_a_lost_write() {
         "read n2 x leader",
     ];
     let (_, broken) = clients("raft", &["majority-of-live"], &lines);
-    assert_eq!(broken.violation, Some(LinearizabilityViolation::StaleRead(0, 2)));
+    assert_eq!(broken.violation, Some(LinearizabilityViolation::StaleRead { newer: 0, read: 2 }));
 }
 
 /// The first row of `show clients`.
@@ -133,7 +133,7 @@ fn a_stale_read_contradicts_an_earlier_answer() {
     let lines =
         ["fire n1 election", "settle", "request n1 x=1", "settle", "read n1 x leader", "read n2 x local"];
     let (_, clients) = clients("raft", &[], &lines);
-    assert_eq!(clients.violation, Some(LinearizabilityViolation::StaleRead(0, 2)));
+    assert_eq!(clients.violation, Some(LinearizabilityViolation::StaleRead { newer: 0, read: 2 }));
 }
 
 #[test]
@@ -169,7 +169,7 @@ fn responses_are_checked_rather_than_log_indexes() {
     ];
     assert_eq!(
         self::clients("passive", &[], &two).1.violation,
-        Some(LinearizabilityViolation::StaleRead(3, 4))
+        Some(LinearizabilityViolation::StaleRead { newer: 3, read: 4 })
     );
     // Two keys are independent, in whatever order servers write them.
     let keys =

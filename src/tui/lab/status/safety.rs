@@ -37,7 +37,7 @@ pub fn guarantee_status(cx: PaneContext<'_>, wording: Wording) -> String {
     let [first, others @ ..] = violations else {
         // Linearizability is none of the protocol's guarantees, but a check mark would seem to vouch for it.
         if let Some(violation) = cx.run.facts().clients.violation {
-            let is_stale = matches!(violation, LinearizabilityViolation::StaleRead(..));
+            let is_stale = matches!(violation, LinearizabilityViolation::StaleRead { .. });
             return format!(
                 "{} {}",
                 glyphs.no,

@@ -97,7 +97,7 @@ impl<'a> GridSpace<'a, '_> {
     /// Whether a column is new, contested or under repair.
     fn keeps_value(self, column: &GridColumn) -> bool {
         let grid = &self.view.table.grid;
-        let is_current = column.position == grid.focus || column.position + NEWEST_WHOLE > grid.len;
+        let is_current = column.position == grid.anchor || column.position + NEWEST_WHOLE > grid.len;
         let is_doomed = column.tiles.iter().flatten().any(|tile| tile.is_doomed);
         let entries = self.entries(column);
         let has_rival =
@@ -160,7 +160,7 @@ impl<'a> GridSpace<'a, '_> {
     /// The columns around the anchor that fit, all in one form.
     fn around_anchor(self, form: TileForm) -> Vec<PlacedColumn<'a>> {
         let grid = &self.view.table.grid;
-        let anchor = grid.columns.partition_point(|column| column.position <= grid.focus).saturating_sub(1);
+        let anchor = grid.columns.partition_point(|column| column.position <= grid.anchor).saturating_sub(1);
         let (before, from_anchor) = grid.columns.split_at(anchor);
 
         // The number of columns before the anchor that take priority over those after it.

@@ -91,7 +91,10 @@ fn client_responses_rewind_with_the_state_and_belong_to_their_branch() {
         )
     };
     assert_eq!(told(&session), (4, 3));
-    assert_eq!(session.history().clients().violation, Some(LinearizabilityViolation::StaleRead(1, 3)));
+    assert_eq!(
+        session.history().clients().violation,
+        Some(LinearizabilityViolation::StaleRead { newer: 1, read: 3 })
+    );
     let asked = session.history().clients().get(2).unwrap().made_at.step;
     for line in [format!("goto {asked}"), "branch other".into(), "crash n2".into()] {
         session.read(&line, &mut |_| {}).unwrap();

@@ -68,7 +68,7 @@ pub(super) fn choose<'a>(view: &TableView<'a>, usual: u16, most: u16) -> Vec<Ban
 /// The ballots up to the newest one that the table shows.
 fn all_bands<'a>(view: &TableView<'a>) -> Vec<Band<'a>> {
     let grid = &view.table.grid;
-    let newest = grid.focus;
+    let newest = grid.anchor;
 
     let mut bands = Vec::new();
     for column in grid.earlier_ballot_columns.iter().chain(&grid.columns) {
