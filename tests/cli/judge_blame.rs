@@ -328,3 +328,21 @@ fn the_judge_and_the_lab_find_the_same_first_wrong_step() {
     }
     assert!(found > 0);
 }
+
+#[test]
+fn a_wrong_role_is_translated_like_the_right_one() {
+    let mut skips_candidacy = Trace::new(THREE);
+    skips_candidacy.line("a", json!({"kind": "timeout"}), &follower(1, Some("a")));
+
+    let mut leads_unelected = Trace::new(THREE);
+    let leader = json!({"role": "leader", "current_term": 1, "voted_for": "b"});
+    leads_unelected.deliver(&request_vote("b", "a", 1), &leader, &[]);
+
+    for (trace, roles) in [
+        (skips_candidacy, "应为 Candidate，实际为 Follower"),
+        (leads_unelected, "应为 Follower，实际为 Leader"),
+    ] {
+        let done = judge::judge(&[("run", trace.text().join("\n"))], &["--lang", "zh"]);
+        assert!(done.out.contains(roles), "{}", done.out);
+    }
+}

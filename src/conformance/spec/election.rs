@@ -135,7 +135,7 @@ pub(super) fn role(step: &Step<'_>) -> Verdict {
         return Ok(());
     }
     Err(Breach::new(expected.requirement, "role")
-        .comparing(actual.name(), String::from(expected.value.name()))
+        .comparing(actual.name(), expected.value.name())
         .about(Fields::ROLE))
 }
 

@@ -43,9 +43,7 @@ fn keeps_role(step: &Step<'_>) -> Verdict {
         _ => return Ok(()),
     };
     let steps_down = role != Role::Follower && step.was(role) && step.after.role == Role::Follower;
-    require(!steps_down, || {
-        undone(requirement, "role").comparing(step.after.role.name(), String::from(role.name()))
-    })
+    require(!steps_down, || undone(requirement, "role").comparing(step.after.role.name(), role.name()))
 }
 
 /// A candidate remembers each vote.

@@ -42,9 +42,7 @@ pub(super) fn role(step: &Step<'_>) -> Verdict {
 
     let votes = after.votes.unwrap_or_else(|| step.votes());
     require(step.is_majority(votes), || {
-        Breach::new(&MAJORITY, "role")
-            .comparing(after.role.name(), String::from(before.role.name()))
-            .about(Fields::ROLE)
+        Breach::new(&MAJORITY, "role").comparing(after.role.name(), before.role.name()).about(Fields::ROLE)
     })
 }
 
