@@ -35,7 +35,7 @@ pub(super) enum Filter {
     Command,
     /// A key of the store: "x", or "the balance".
     Key,
-    /// The value of a key: "5", or "no value".
+    /// The value of a key as it was written: "5", or "no value".
     Stored,
     /// What a client was told, which is such a value or the label of a command.
     Result,
@@ -106,15 +106,12 @@ impl MessageCatalog {
 
             (Filter::Label | Filter::Command, Datum::Nothing) => self.get("phrase.no-op").into(),
             (Filter::Stored | Filter::Result, Datum::Nothing) => self.get("phrase.no-value").into(),
-            (Filter::Label | Filter::Result, _) => self.command_label(value.text()?),
+            (Filter::Label, _) => self.command_label(value.text()?),
+            (Filter::Result, Datum::Command(command)) => self.command_label(command),
             (Filter::Command, _) => self.command_phrase(value.text()?),
             (Filter::Key, _) if &**value.text()? == BALANCE_KEY => self.get("word.the-balance").into(),
             (Filter::Is, Datum::Nothing) => self.get("phrase.has-no-value").into(),
-            (Filter::Is, _) => {
-                let found =
-                    value.text().map_or_else(|| value.clone(), |text| self.command_phrase(text).into());
-                self.fill("phrase.has-value", &[("text", found)])
-            }
+            (Filter::Is, _) => self.fill("phrase.has-value", &[("text", value.clone())]),
 
             (Filter::Field, Datum::Keyword(name)) => {
                 self.find(&format!("field.{name}")).unwrap_or(name).into()

@@ -4,7 +4,7 @@ use std::assert_matches;
 use std::sync::Arc;
 use synod::catalog::{Setup, protocol};
 use synod::i18n::Language;
-use synod::model::{Clients, LinearizabilityViolation, RequestStatus};
+use synod::model::{Clients, Datum, LinearizabilityViolation, NodeId, RequestStatus};
 use synod::session::Session;
 use synod::session::incidents::incidents;
 use synod::sim::script::LocatedText;
@@ -276,4 +276,27 @@ fn pre_votes_prevent_the_outage_of_2020() {
     };
     assert!(leaders("") >= 8);
     assert_eq!(leaders("prevote=on check_quorum=on"), 1);
+}
+
+#[test]
+fn a_stored_text_is_quoted_as_it_was_written_even_if_it_looks_like_a_command() {
+    for text in ["read y", "members=n1,n2", "balance+=20", "n1-=3 n2+=3"] {
+        let write = format!("request n1 x={text}");
+        let (session, _) =
+            clients("raft", &[], &["fire n1 election", "settle", &write, "settle", "read n1 x", "settle"]);
+
+        for catalog in Language::all().map(Language::catalog) {
+            let view = LocatedText { text: "clients".into(), column: 1 };
+            let shown = session.show(Some(&view), catalog).unwrap();
+            let read = shown.lines().find(|line| line.starts_with("✓ 2")).unwrap();
+            assert!(read.ends_with(text), "{shown}");
+
+            let value = Datum::from(String::from(text));
+            let reply = catalog.fill(
+                "rule.raft.read-at-once.outcome",
+                &[("node", NodeId::FIRST.into()), ("key", String::from("x").into()), ("value", value)],
+            );
+            assert!(reply.ends_with(text), "{reply}");
+        }
+    }
 }

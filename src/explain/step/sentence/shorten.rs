@@ -53,7 +53,9 @@ impl Sentence {
 /// A text in which no change of members lists them.
 fn without_members(mut text: UiText) -> UiText {
     for (_, value) in &mut text.arguments {
-        if value.text().is_some_and(|command| labels::describe_configuration(command).is_some()) {
+        if let Datum::Command(command) = value
+            && labels::describe_configuration(command).is_some()
+        {
             *value = UiText::plain("account.change").into();
         }
     }
