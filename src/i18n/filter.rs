@@ -33,6 +33,8 @@ pub(super) enum Filter {
     Label,
     /// The same with a read in words: "a read of x".
     Command,
+    /// Such a command as the contents of a slot, where its label `no-op` also becomes "a no-op".
+    Contents,
     /// A key of the store: "x", or "the balance".
     Key,
     /// The value of a key as it was written: "5", or "no value".
@@ -104,11 +106,14 @@ impl MessageCatalog {
             (Filter::Choices, Datum::List(values)) => self.choices_phrase(values),
             (Filter::Transactions, Datum::List(items)) => self.transactions_phrase(items),
 
-            (Filter::Label | Filter::Command, Datum::Nothing) => self.get("phrase.no-op").into(),
+            (Filter::Label | Filter::Command | Filter::Contents, Datum::Nothing) => {
+                self.get("phrase.no-op").into()
+            }
             (Filter::Stored | Filter::Result, Datum::Nothing) => self.get("phrase.no-value").into(),
             (Filter::Label, _) => self.command_label(value.text()?),
             (Filter::Result, Datum::Command(command)) => self.command_label(command),
             (Filter::Command, _) => self.command_phrase(value.text()?),
+            (Filter::Contents, _) => self.contents_phrase(Some(value.text()?)),
             (Filter::Key, _) if &**value.text()? == BALANCE_KEY => self.get("word.the-balance").into(),
             (Filter::Is, Datum::Nothing) => self.get("phrase.has-no-value").into(),
             (Filter::Is, _) => self.fill("phrase.has-value", &[("text", value.clone())]),

@@ -300,6 +300,25 @@ fn states_of_five_acceptors_always_get_a_verdict() {
 }
 
 #[test]
+fn a_sentence_about_a_given_state_says_a_no_op() {
+    for (given, view, phrase) in [
+        (
+            "n1 1.1:a,2.2:no-op chosen=1,2; n2 1.1:a,2.2:no-op",
+            "why chosen",
+            "a and a no-op are already chosen",
+        ),
+        ("n1 1.1:a; n2 1.1:a; n3 2.2:no-op", "outlook", "cannot carry a no-op."),
+        ("n1 1.1:no-op; n2 1.1:no-op; n3 2.2:b", "outlook", "a no-op was chosen"),
+        ("n1 1.1:no-op; n2 1.1:b", "outlook", "both a no-op and b"),
+        ("n1 1.1:no-op chosen=1", "outlook", "but a no-op cannot have been chosen"),
+        ("n1 1.1:no-op; n2 1.1:no-op", "outlook", "a no-op is chosen"),
+    ] {
+        let shown = show(&session_from_script(&format!("cluster multi-paxos nodes=3\ngiven {given}")), view);
+        assert!(shown.contains(phrase), "{shown}");
+    }
+}
+
+#[test]
 fn an_entry_that_is_given_as_committed_is_not_committed_again() {
     let session =
         session_from_script("cluster raft nodes=3\ngiven n1 1,1 leader commit=1; n2 1,1\nrun 200ms");
