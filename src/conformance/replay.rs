@@ -271,7 +271,7 @@ impl<'a> Replay<'a> {
             before,
             after,
             others: &others,
-            are_others_simultaneous: false,
+            are_others_simultaneous: self.recording.has_proven_order(),
         };
         (PROFILE.record_change)(&mut self.history, &change);
 

@@ -250,6 +250,22 @@ fn an_entry_that_a_majority_has_lost_violates_durability_even_with_a_slow_clock(
 }
 
 #[test]
+fn numbered_lines_prove_that_an_acknowledged_entry_is_not_on_a_majority() {
+    let delayed_election = "timeout n1; deliver n1>n3 vote; deliver n1>n4 vote; drop n1>n2 vote";
+    let lost_election = "timeout n2; drop n2>n3 vote; drop n2>n4 vote; drop n2>n5 vote";
+    let election = "timeout n2; deliver n2>n3 vote; deliver n2>n4 vote; deliver n3>n2 vote-reply; deliver n4>n2 vote-reply";
+    let early_commit = "drop n2>n5 append; request n2 x=1; deliver n2>n5 append; deliver n5>n2 append-reply";
+    let late_votes = "deliver n3>n1 vote-reply; deliver n4>n1 vote-reply";
+
+    let parts = [delayed_election, lost_election, election, early_commit, late_votes];
+    let script: Vec<&str> = parts.iter().flat_map(|part| part.split("; ")).collect();
+    let run = Run::scripted(&[("nodes", "5"), ("bug", "commit-at-once")], &script);
+
+    let (_, report) = judged(&run.whole("run"), &[]);
+    assert_eq!(report["broken"][0]["guarantee"], "durability", "{report:#}");
+}
+
+#[test]
 fn two_runs_of_a_single_member_are_not_convicted() {
     for settings in [&[("nodes", "1")][..], &[("nodes", "3"), ("option", "members=1")]] {
         let files = ["x=1", "y=2"].map(|write| {

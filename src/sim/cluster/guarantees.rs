@@ -45,7 +45,10 @@ impl<P: Protocol> Cluster<P> {
             before,
             after,
             others: &others,
-            are_others_simultaneous: self.recording.is_none(),
+            are_others_simultaneous: self
+                .recording
+                .as_ref()
+                .is_none_or(|recording| recording.has_proven_order()),
         };
 
         (P::PROFILE.record_change)(&mut self.safety, &change);
