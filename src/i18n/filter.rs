@@ -7,7 +7,7 @@
 use super::MessageCatalog;
 use super::arguments::{self, Arguments};
 use crate::model::Datum;
-use crate::model::labels::BALANCE_KEY;
+use crate::model::labels::{BALANCE_KEY, NO_OP};
 use strum::EnumString;
 
 /// What an entry wants a value to become. A value of a type that the filter does not know is printed as usual.
@@ -33,7 +33,7 @@ pub(super) enum Filter {
     Label,
     /// The same with a read in words: "a read of x".
     Command,
-    /// Such a command as the contents of a slot, where its label `no-op` also becomes "a no-op".
+    /// The contents of a slot as they were typed, except that `no-op` becomes "a no-op".
     Contents,
     /// A key of the store: "x", or "the balance".
     Key,
@@ -113,7 +113,7 @@ impl MessageCatalog {
             (Filter::Label, _) => self.command_label(value.text()?),
             (Filter::Result, Datum::Command(command)) => self.command_label(command),
             (Filter::Command, _) => self.command_phrase(value.text()?),
-            (Filter::Contents, _) => self.contents_phrase(Some(value.text()?)),
+            (Filter::Contents, _) if &**value.text()? == NO_OP => self.get("phrase.no-op").into(),
             (Filter::Key, _) if &**value.text()? == BALANCE_KEY => self.get("word.the-balance").into(),
             (Filter::Is, Datum::Nothing) => self.get("phrase.has-no-value").into(),
             (Filter::Is, _) => self.fill("phrase.has-value", &[("text", value.clone())]),

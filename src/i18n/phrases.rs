@@ -74,7 +74,7 @@ impl MessageCatalog {
     }
 
     /// What a place in a log holds: a command, or a no-op.
-    pub(super) fn contents_phrase(&self, command: Option<&str>) -> String {
+    fn contents_phrase(&self, command: Option<&str>) -> String {
         match command {
             None | Some(ABSENT_TEXT | labels::NO_OP) => self.get("phrase.no-op").into(),
             Some(command) => self.command_phrase(command),

@@ -186,7 +186,7 @@ fn value_reason(finding: &ValueVerdict) -> UiText {
         VerdictReason::MarkedChosenAtStart => UiText::plain("given.marked"),
         VerdictReason::BallotInProgress => UiText::plain("outlook.in-progress"),
         VerdictReason::OtherChosen(value) => {
-            UiText::plain("outlook.other-chosen").with("value", command_or_no_op(value))
+            UiText::plain("outlook.other-chosen").with("value", value.clone())
         }
         VerdictReason::EveryMajorityForcesOther if finding.slot.is_some() => {
             UiText::plain("outlook.outvoted-slot")

@@ -310,6 +310,7 @@ fn a_sentence_about_a_given_state_says_a_no_op() {
         ("n1 1.1:a; n2 1.1:a; n3 2.2:no-op", "outlook", "cannot carry a no-op."),
         ("n1 1.1:no-op; n2 1.1:no-op; n3 2.2:b", "outlook", "a no-op was chosen"),
         ("n1 1.1:no-op; n2 1.1:b", "outlook", "both a no-op and b"),
+        ("n1 1.1:balance=5; n2 1.1:5", "outlook", "both balance=5 and 5"),
         ("n1 1.1:no-op chosen=1", "outlook", "but a no-op cannot have been chosen"),
         ("n1 1.1:no-op; n2 1.1:no-op", "outlook", "a no-op is chosen"),
     ] {
