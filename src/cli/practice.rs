@@ -134,7 +134,6 @@ fn select_rules(topics: &[&str], scope: Scope) -> Result<Vec<PracticeRule>, Diag
 
 /// Whether a topic includes a rule. A topic is the name of a rule, the name of a protocol, [`COURSE`] or [`CLUSTERS`].
 fn is_in_topic(candidate: &PracticeRule, topic: &str, scope: Scope) -> bool {
-    // `rule` finds only the rules about one node.
     let is_about_cluster = one_node_rule(candidate.name).is_none();
     if candidate.name == topic || (topic == CLUSTERS && is_about_cluster) {
         return true;

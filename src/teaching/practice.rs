@@ -2,12 +2,12 @@
 //!
 //! A [`PracticeRound`] asks several [`PracticeCase`]s.
 //!
-//! A case is a state of a random run (`random_runs`), just before an event at a single
-//! node. Its question comes from the tables in `questions`, which list the traps for each rule and the answers with
-//! their conditions, exactly one of which holds. [`PracticeCase::consequence_of_answer`] applies the learner's answer by
-//! injecting a bug, and searches for a [`Consequence`]. If the answer is harmless, [`other_case_with_harm()`] finds a
-//! case in which the same mistake does harm. In a [`NightShift`], one cluster keeps running with every answer, right or
-//! wrong. In `sabotage`, the learner looks for the answer that does harm.
+//! A case is a state of a random run (`random_runs`), just before an event at a single node. Its question comes from the
+//! tables in `questions`, which list the traps for each rule and the answers with their conditions, exactly one of which
+//! holds. [`PracticeCase::consequence_of_answer`] applies the learner's answer by injecting a bug, and searches for a
+//! [`Consequence`]. If the answer is harmless, [`other_case_with_harm()`] finds a case in which the same mistake does harm.
+//! In a [`NightShift`], one cluster keeps running with every answer, right or wrong. In `sabotage`, the learner looks for
+//! the answer that does harm.
 //!
 //! A [`Question`] is either a case or a [`ClusterQuestion`], which is about all nodes or a history of clients.
 //!
