@@ -56,7 +56,7 @@ impl Lab {
                 self.follow(change);
                 self.run.change(|editor| editor.run(ScriptCommand::Goto(branch.start)).map(|_| branch))
             }
-            at_start => at_start,
+            other => other,
         };
 
         match recorded {

@@ -85,7 +85,7 @@ impl Mode {
         matches!(self, Mode::FactCheck | Mode::AfterLesson)
     }
 
-    /// Whether the user may leave the run for one that the lab opens, such as a file, a given state or a failing run.
+    /// Whether the user may leave the run or its cluster, as for a file, a given state, a further node or a lesson.
     pub(crate) fn allows_other_runs(&self) -> bool {
         self.task().is_none()
     }

@@ -23,7 +23,7 @@ impl Lab {
         self.change_run(|editor| editor.refresh());
     }
 
-    /// Follows a change of the run. A notice that is set before this gives way to the end of a comparison.
+    /// Follows a change of the run. If a comparison had to end, its error replaces the notice.
     pub(super) fn follow(&mut self, change: RunChange) {
         if change.step.is_some_and(|step| step.is_other_run) {
             self.reset_for_new_run();

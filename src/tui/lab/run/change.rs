@@ -1,4 +1,5 @@
-//! The one way to change the lab's run: [`LabRun::change`].
+//! The one way to change the lab's session and all that is derived from it: [`LabRun::change`]. Only slides let the
+//! session [run ahead](LabRun::session_ahead_of_picture).
 //!
 //! Each method of the [`RunEditor`] notes what it has made [outdated](super::editor::Outdated), and that is computed
 //! again when the change ends. So many steps cost one pass, and no caller has to know what follows from them.

@@ -57,7 +57,8 @@ impl<'a> RunEditor<'a> {
         self.run
     }
 
-    /// Has the step computed again, even if it stays the same. It counts as reached by one command.
+    /// Has the step computed again, even if it stays the same. It counts as reached by one command, unless
+    /// [`Self::narrate_as`] says otherwise.
     pub(crate) fn refresh(&mut self) {
         self.outdated.step.get_or_insert(ReachedBy::Command(self.run.cache.moment));
     }
@@ -94,6 +95,7 @@ impl<'a> RunEditor<'a> {
     }
 
     /// Attempts something that may be refused. If it fails without leaving the step, the run stays as it is shown.
+    /// So it must enclose all edits of the change.
     pub(crate) fn attempt<T, E>(&mut self, edit: impl FnOnce(&mut Self) -> Result<T, E>) -> Result<T, E> {
         let result = edit(self);
         let shown_step = (self.run.cache.moment, self.run.cache.runs_started);

@@ -134,7 +134,7 @@ impl LabRun {
 
     /// Call this while the cache still has the step that was shown before. `shown` are that step's facts, unless they
     /// belong to another run.
-    pub(super) fn narrate(&self, arrival: ReachedBy, shown: Option<&Facts>) -> KeyNarration {
+    pub(super) fn narrate(&self, reached_by: ReachedBy, shown: Option<&Facts>) -> KeyNarration {
         let history = self.session.history();
         let earlier = &self.cache.narration;
         let with_earlier_words = || KeyNarration {
@@ -143,7 +143,7 @@ impl LabRun {
             ..earlier.clone()
         };
 
-        match (arrival, shown) {
+        match (reached_by, shown) {
             (ReachedBy::Return(narration), _) => narration,
             (ReachedBy::Phase { from, steps }, _) if steps > 0 => {
                 KeyNarration::new(from, Explanation::with_descriptions(history, steps)).of_phase(history)
