@@ -321,11 +321,12 @@ fn no_correct_run_is_convicted() {
 
 #[test]
 fn a_report_renames_nodes_but_not_a_value_that_looks_like_one() {
-    let script = ["timeout n1", "settle", "isolate n1", "write n1 x=n1", "timeout n2", "settle"];
-    let run = Run::scripted(&[("bug", "commit-at-once")], &script);
+    let early_commit = ["timeout n1", "settle", "partition n1,n2 | n3,n4,n5", "write n1 x=n1", "settle"];
+    let script = [&early_commit[..], &["timeout n3", "settle"]].concat();
+    let run = Run::scripted(&[("nodes", "5"), ("bug", "commit-at-once")], &script);
     let (name, trace) = run.whole("run").remove(0);
 
-    let (_, report) = judged(&[(name, trace.replace("\"n2\"", "\"elm\"").replace("\"n1\"", "\"ash\""))], &[]);
+    let (_, report) = judged(&[(name, trace.replace("\"n3\"", "\"elm\"").replace("\"n1\"", "\"ash\""))], &[]);
     let violation = report["broken"][0]["says"].as_str().unwrap();
     assert!(violation.contains("x=n1") && violation.contains("elm"), "{violation}");
 }
