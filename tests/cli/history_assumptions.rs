@@ -18,6 +18,7 @@ const TEST_BEGINS: &str = "INFO jepsen test runner - jepsen.core Running test";
 struct Case {
     log: String,
     /// What the report quotes in every language.
+    #[cfg_attr(not(unix), allow(dead_code, reason = "only a test with a Unix shell reads it"))]
     quote: &'static str,
     /// The exit status once the doubts are confirmed.
     status: i32,
