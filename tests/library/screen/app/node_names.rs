@@ -192,7 +192,9 @@ fn names_that_look_like_standard_ones_are_treated_like_any_others() {
 
         let mut faults = Vec::new();
         for ((way, plain), (_, confusing)) in plain.iter().zip(&confusing) {
-            let expected = renamed(plain, 'q', 'n', 0);
+            // A line may be cut between the letter and the number of a name.
+            let [expected, confusing] =
+                [&renamed(plain, 'q', 'n', 0), confusing].map(|text| text.replace("q…", "n…"));
             if let Some((right, wrong)) =
                 expected.lines().zip(confusing.lines()).find(|(one, two)| one != two)
             {
