@@ -101,6 +101,10 @@ fn reload_on_every_page(id: &str) {
     }
 
     let mut check_after = |keys: &str| {
+        // In a mission's lab, `space` takes steps without end, and `pgdn` skips nothing.
+        if keys == "pgdn" && tab.screens.lab().is_some() {
+            press_without_frames(&mut tab, "esc");
+        }
         press_without_frames(&mut tab, keys);
         let mut opened = home(&folder);
         reload(&tab, &mut opened);
