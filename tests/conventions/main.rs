@@ -13,6 +13,7 @@ mod folders;
 mod import_cycles;
 mod messages;
 mod names;
+mod packages;
 #[cfg(unix)]
 mod release;
 mod result_widths;

@@ -2,7 +2,7 @@
 //! `late`, messages are also duplicated and reordered.
 //!
 //! ```text
-//! cargo run --manifest-path examples/tikv/Cargo.toml -- SEED STEPS [late] > run.jsonl
+//! cargo run --manifest-path examples/tikv/Cargo.toml --example trace -- SEED STEPS [late] > run.jsonl
 //! synod judge run.jsonl
 //! ```
 //!
