@@ -2,7 +2,7 @@
 //! a joint configuration.
 
 use super::store::normalize_command;
-use super::{Command, NodeId, NodeNames, NodeSet};
+use super::{Command, MAX_NODES, NodeId, NodeNames, NodeSet};
 use crate::util::text::join;
 use std::borrow::Cow;
 use std::fmt;
@@ -110,6 +110,19 @@ pub(crate) fn looks_like_configuration(command: &str, allows_joint: bool) -> boo
 
     let mut members = list.split(|letter: char| letter == ',' || (allows_joint && letter == SEPARATOR));
     members.all(looks_like_server)
+}
+
+/// The names with which a list has the form of a configuration. A name such as `ash` gives way to the node's standard
+/// name, unless that belongs to another node.
+pub(crate) fn server_names(names: &NodeNames) -> NodeNames {
+    let server_name = |node: NodeId| {
+        let has_standard_name = names.parse(node.name()) == Some(node);
+        let own = names.of(node);
+        if has_standard_name && !looks_like_server(own) { node.name() } else { own }
+    };
+
+    let servers: Vec<String> = NodeId::all(MAX_NODES).map(server_name).map(String::from).collect();
+    NodeNames::own(&servers)
 }
 
 /// Whether an item of a list is written like `n4` or `n4:learner`.

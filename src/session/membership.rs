@@ -7,7 +7,8 @@ use super::{CommandError, Listener, Session};
 use crate::catalog::Setup;
 use crate::model::members::{self, MemberList};
 use crate::model::{
-    Command, Datum, Diagnostic, Event, Facts, MAX_NODES, NodeFacts, NodeId, NodeNames, NodeSet, UiText,
+    Command, Config, Datum, Diagnostic, Event, Facts, MAX_NODES, NodeFacts, NodeId, NodeNames, NodeSet,
+    Profile, UiText,
 };
 use crate::sim::script::{MemberChange, ScriptCommand};
 
@@ -60,7 +61,7 @@ impl Session {
 
         let list = Configuration::of(leader, &facts).list_after(change)?;
         let command = Command::from(format!("{MEMBERS}={list}"));
-        Ok(Event::Request(leader.id, self.command_for_leader(&self.names().text(&command))))
+        Ok(Event::Request(leader.id, self.command_for_leader(&names_in_requests(&self.setup).text(&command))))
     }
 
     /// Gives the members in a request the names that a leader knows.
@@ -78,8 +79,7 @@ impl Session {
     /// Without the option `members`, only names such as `n0` make a list a configuration. Any other is a write to the key
     /// `members`, and saved runs rely on that.
     fn command_for_leader(&self, typed: &str) -> Command {
-        let option = self.setup.profile().options.iter().find(|option| option.name == MEMBERS);
-        let has_option = option.is_some_and(|option| self.cluster().config().option_number(option).is_some());
+        let has_option = has_members_option(self.setup.profile(), self.cluster().config());
         let allows_joint = true;
         if !has_option && !members::looks_like_configuration(typed, allows_joint) {
             return typed.into();
@@ -139,6 +139,20 @@ impl Session {
         }
         Ok(setup)
     }
+}
+
+/// The names with which a request lists members, so that [`Session::command_for_leader`] takes it for a configuration.
+pub(super) fn names_in_requests(setup: &Setup) -> NodeNames {
+    let names = setup.names();
+    if names.are_standard() || has_members_option(setup.profile(), &setup.config) {
+        return names.clone();
+    }
+    members::server_names(names)
+}
+
+fn has_members_option(profile: &Profile, config: &Config) -> bool {
+    let option = profile.options.iter().find(|option| option.name == MEMBERS);
+    option.is_some_and(|option| config.option_number(option).is_some())
 }
 
 /// The nodes that vote, and those that only receive the log.

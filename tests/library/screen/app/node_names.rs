@@ -250,3 +250,35 @@ fn without_the_option_members_a_list_of_own_names_is_a_write() {
         assert_eq!(session_from_script(&saved).members().unwrap().len(), members);
     }
 }
+
+#[test]
+fn without_the_option_members_a_change_takes_effect_and_is_saved() {
+    catalog::set_trace_loader(verdict::read_single_run);
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("run.jsonl");
+    let run = session_from_script("cluster raft nodes=3\nfire n1 election\nsettle");
+    let standard_trace = renamed(&trace(run.history(), run.history().cursor()), 'n', 'q', 0);
+
+    for [first, second, third] in [["ash", "elm", "oak"], ["n0", "n1", "n2"], ["ash", "n0", "oak"]] {
+        let own_trace = standard_trace.replace("q1", first).replace("q2", second).replace("q3", third);
+        std::fs::write(&file, own_trace).unwrap();
+        let start = format!("cluster raft format=5 trace={}\nfire {first} election\nsettle", file.display());
+
+        let changes = [
+            format!("remove {third}"),
+            format!("members {first},{second}"),
+            format!("write {first} members=n1,n3"),
+        ];
+        for change in changes {
+            let mut position = session_from_script(&start).saved_position();
+            let changed = session_from_script(&format!("{start}\n{change}\nsettle"));
+            assert_eq!(changed.members().unwrap().len(), 2, "{change}");
+
+            let journal = format!("{start}\n{}", changed.lines_since(&mut position).join("\n"));
+            for saved in [changed.script(), journal] {
+                let replay = session_from_script(&saved);
+                assert_eq!(replay.cluster().fingerprint(), changed.cluster().fingerprint(), "{saved}");
+            }
+        }
+    }
+}
