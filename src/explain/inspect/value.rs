@@ -78,10 +78,7 @@ impl<'a> ValueWriter<'a> {
 
         let mut groups = Vec::new();
         for group in written.chunk_by(|entry, next| entry.term == next.term) {
-            let commands = join(
-                group.iter().map(|entry| escape_controls(entry.command.as_deref().unwrap_or(NO_OP))),
-                ", ",
-            );
+            let commands = join(group.iter().map(|entry| self.command(entry)), ", ");
             groups.push(match group[0].term {
                 // The protocol has no terms.
                 0 => commands,
@@ -91,6 +88,13 @@ impl<'a> ValueWriter<'a> {
             });
         }
         self.after_omitted(omitted as usize, &groups)
+    }
+
+    fn command(self, entry: &Entry) -> String {
+        match &entry.command {
+            Some(command) => escape_controls(&self.catalog.names().text(command)).into(),
+            None => NO_OP.into(),
+        }
     }
 
     fn list<T>(self, items: &[T], write: impl Fn(&T) -> String) -> String {

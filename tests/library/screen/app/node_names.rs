@@ -234,6 +234,14 @@ fn a_menu_is_searched_by_the_names_that_it_shows() {
     assert!(!menu(&app).visible_items().is_empty());
 }
 
+#[test]
+fn the_inspector_lists_members_by_their_own_names() {
+    let folder = tempfile::tempdir().unwrap();
+    let keys = "`:heal` enter `:members q3,q4,q5,q6` enter `:timeout q4` enter `:settle` enter 3";
+    let text = screen(&mut open_trace(folder.path(), 'q', Language::En, keys), (200, 60));
+    assert!(text.contains("members=q3,q4,q5,q6") && !text.contains("members=n"), "{text}");
+}
+
 /// Earlier releases saved such runs.
 #[test]
 fn without_the_option_members_a_list_of_own_names_is_a_write() {
