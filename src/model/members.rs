@@ -115,13 +115,13 @@ pub(crate) fn looks_like_configuration(command: &str, allows_joint: bool) -> boo
 /// The names with which a list has the form of a configuration. A name such as `ash` gives way to the node's standard
 /// name, unless that belongs to another node.
 pub(crate) fn server_names(names: &NodeNames) -> NodeNames {
-    let server_name = |node: NodeId| {
-        let has_standard_name = names.parse(node.name()) == Some(node);
+    let mut servers = Vec::new();
+    for node in NodeId::all(MAX_NODES) {
         let own = names.of(node);
-        if has_standard_name && !looks_like_server(own) { node.name() } else { own }
-    };
-
-    let servers: Vec<String> = NodeId::all(MAX_NODES).map(server_name).map(String::from).collect();
+        let has_standard_name = names.parse(node.name()) == Some(node);
+        let name = if has_standard_name && !looks_like_server(own) { node.name() } else { own };
+        servers.push(name.to_string());
+    }
     NodeNames::own(&servers)
 }
 

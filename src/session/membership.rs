@@ -126,8 +126,7 @@ impl Session {
         let mut setup = self.setup.clone();
 
         // The current members become the initial ones, unless that option is already set.
-        let option = setup.profile().options.iter().find(|option| option.name == MEMBERS);
-        if option.is_some_and(|option| option.get(&setup.config) == "off") {
+        if !has_members_option(setup.profile(), &setup.config) {
             setup.set("option", &format!("{MEMBERS}={}", setup.config.nodes))?;
         }
 
