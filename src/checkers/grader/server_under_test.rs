@@ -22,6 +22,13 @@ impl<'a> ServerUnderTest<'a> {
         self.extended_types.contains(message_type)
     }
 
+    /// Restarts the server after any error, so that the error counts only for the level in which it occurred.
+    pub(crate) fn restart_after_error(&mut self) {
+        if self.program.first_error().is_some() {
+            self.program = (self.start)();
+        }
+    }
+
     /// Restarts the server if it has crashed. Returns false if it has failed in a way that a restart does not fix.
     pub(super) fn recover(&mut self) -> bool {
         let Some(failure) = self.program.first_error() else { return true };

@@ -1,7 +1,8 @@
 //! One pass of `synod try`: the levels of single steps in order, and then a whole cluster.
 //!
 //! A level sends the server generated requests for one handler, and checks each response. The pass ends at the first
-//! level that fails. The last level, which runs whole clusters, is in [`cluster_runs`](super::cluster_runs).
+//! level that fails, except with `--json`, whose results are counted for a grade. The last level, which runs whole
+//! clusters, is in [`cluster_runs`](super::cluster_runs).
 //!
 //! A *case* is one such request. The *subject* is the connection to the server under test.
 
@@ -70,7 +71,7 @@ impl Grader<'_> {
         ProgramLanguage::of(&self.arguments.command).with_handler_name_style(text)
     }
 
-    /// Tests all levels up to the first that fails, and prints the results.
+    /// Tests the levels, and prints the results.
     pub fn run_tests(&mut self) -> Result<Option<TestFailure>, Failure> {
         let protocol = self.suite.protocol;
         let seed = self.seed();
@@ -89,6 +90,7 @@ impl Grader<'_> {
         let start = || start_server(command.clone());
         let mut subject = ServerUnderTest::new(&start);
         let mut unimplemented = Vec::new();
+        let mut first_failure = None;
 
         for level in 0..self.suite.levels.len() {
             self.generate_cases(level)?;
@@ -107,6 +109,9 @@ impl Grader<'_> {
 
             if let Some(error) = subject.program.first_error().filter(is_timeout) {
                 results.add_level(self.level_row(level, Outcome::Undecided));
+                if first_failure.is_some() {
+                    break;
+                }
                 self.skip_remaining(results);
                 drop(subject);
                 self.explain_timeout(&error, result.smallest_failure.as_ref(), results)?;
@@ -119,12 +124,20 @@ impl Grader<'_> {
             }
 
             if let Some(failed) = result.smallest_failure {
-                self.skip_remaining(results);
-                // Explaining starts the server again. On Windows, it cannot be compiled while it is still running.
-                drop(subject);
-                self.explain_step(&failed.request, &failed.step, results)?;
-                return Ok(Some(TestFailure::WrongResponse { level, failed: Box::new(failed) }));
+                first_failure.get_or_insert((level, Box::new(failed)));
+                if !self.arguments.json {
+                    break;
+                }
+                subject.restart_after_error();
             }
+        }
+
+        if let Some((level, failed)) = first_failure {
+            self.skip_remaining(results);
+            // Explaining starts the server again. On Windows, it cannot be compiled while it is still running.
+            drop(subject);
+            self.explain_step(&failed.request, &failed.step, results)?;
+            return Ok(Some(TestFailure::WrongResponse { level, failed }));
         }
 
         if unimplemented.len() == self.suite.levels.len() {

@@ -92,6 +92,7 @@ impl<P: Protocol> Cluster<P> {
         let host = self.host_mut(id);
         host.node = Arc::new(node);
         host.program_disk = response.program_disk;
+        host.own_fields = response.own_fields;
         out
     }
 
@@ -145,20 +146,19 @@ impl<P: Protocol> Cluster<P> {
         };
 
         // A sandbox tries a faster parser first. That does not see the request, and so would miss the fields that were
-        // added to its message.
-        let has_extra_fields =
-            cause.is_some_and(|envelope| self.network.extra_fields.contains_key(&envelope.id));
+        // added to its message or its state.
+        let host = self.host(id);
+        let has_extra_fields = host.own_fields.is_some()
+            || cause.is_some_and(|envelope| self.network.extra_fields.contains_key(&envelope.id));
         if self.sandbox.is_some() && !has_extra_fields {
             let nodes = NodeSet::full(self.config.nodes);
-            if let Some(parsed) =
-                (adapter.read_standard_answer)(&response, &self.host(id).node, stimulus, nodes)
-            {
+            if let Some(parsed) = (adapter.read_standard_answer)(&response, &host.node, stimulus, nodes) {
                 return Some(Ok(parsed));
             }
         }
 
         let request = serde_json::from_str(&request).ok()?;
-        adapter.parse_answer(&request, &response).transpose()
+        adapter.parse_answer(&host.node, &request, &response).transpose()
     }
 }
 

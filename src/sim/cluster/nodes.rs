@@ -39,6 +39,8 @@ pub(in crate::sim) struct Host<P: Protocol> {
     pub disk: P::Disk,
     /// Set once an external program has said that it handles this node's restarts.
     pub program_disk: Option<ProgramDisk>,
+    /// The fields that an external program has added to the node's state, as a JSON object. They are in memory.
+    pub own_fields: Option<Arc<str>>,
     /// The timers, in the order of the protocol's list.
     pub timers: [TimerState; Timer::MAX_COUNT],
     /// An override for the range of this node's timeouts.
@@ -61,6 +63,7 @@ impl<P: Protocol> Host<P> {
             node,
             disk: if P::DISK_READER.is_some() { P::Disk::default() } else { disk },
             program_disk: None,
+            own_fields: None,
             timers: Default::default(),
             timeout_range: None,
             paused_at: None,
@@ -231,6 +234,7 @@ impl<P: Protocol> Cluster<P> {
 
     /// Starts a node from its disk. Returns its first effects.
     fn boot(&mut self, id: NodeId) -> Effects<P> {
+        self.host_mut(id).own_fields = None;
         let disk = match P::DISK_READER {
             Some(_) => std::mem::take(&mut self.host_mut(id).disk),
             None => self.host(id).disk.clone(),

@@ -24,13 +24,16 @@ impl<P: Protocol> Cluster<P> {
         let Stimulus::Input(input) = stimulus else { return self.restart_request(id, adapter) };
 
         let request = self.input_request(id, adapter, input);
-        let text = escape_non_ascii(serde_json::to_string(&request).ok()?);
+        let mut text = escape_non_ascii(serde_json::to_string(&request).ok()?);
+        if let Some(own_fields) = &self.host(id).own_fields {
+            text = with_extra_fields(&text, "state", own_fields)?;
+        }
 
         // A message also carries the fields that its sender added to it, or that a test supplies in their place.
         let Some(envelope) = cause else { return Some(text) };
         let attached = self.network.extra_fields.get(&envelope.id).cloned();
         match attached.or_else(|| program.added_fields(&text)) {
-            Some(extra_fields) => Some(with_extra_fields(&request, &extra_fields)),
+            Some(extra_fields) => with_extra_fields(&text, "message", &extra_fields),
             None => Some(text),
         }
     }
@@ -74,14 +77,12 @@ impl<P: Protocol> Cluster<P> {
     }
 }
 
-/// Serializes a request, after adding the fields of a JSON object to its message.
-fn with_extra_fields(request: &Datum, extra_fields: &str) -> String {
-    let mut request = json!(request);
-    let extra_fields: Map<String, Value> = serde_json::from_str(extra_fields).unwrap_or_default();
-    for (name, value) in extra_fields {
-        request["message"][name] = value;
-    }
-    escape_non_ascii(request.to_string())
+/// Adds the fields of a JSON object to one part of a request.
+fn with_extra_fields(request: &str, part: &str, extra_fields: &str) -> Option<String> {
+    let mut request: Value = serde_json::from_str(request).ok()?;
+    let extra_fields: Map<String, Value> = serde_json::from_str(extra_fields).ok()?;
+    request[part].as_object_mut()?.extend(extra_fields);
+    Some(escape_non_ascii(request.to_string()))
 }
 
 /// Escapes the characters outside ASCII in a JSON text, because a program may read its input in any encoding.

@@ -24,6 +24,7 @@ const GENERATION_SIZE: usize = 20_000;
 struct CachedStep<P: Protocol> {
     node: Arc<P>,
     restart_handler: Option<ProgramDisk>,
+    own_fields: Option<Arc<str>>,
     effects: Box<[Effect<P>]>,
     /// The fields that the program added to each message.
     extra_fields: Box<[Option<Arc<str>>]>,
@@ -89,7 +90,7 @@ impl<P: Protocol> Cluster<P> {
     fn step_key(&self, id: NodeId, cause: Option<&Envelope<P::Message>>, stimulus: &Stimulus<P>) -> u128 {
         let host = self.host(id);
         let mut hasher = SipHasher13::new();
-        (id, &host.node, host.program_disk.is_some()).hash(&mut hasher);
+        (id, &host.node, &host.own_fields, host.program_disk.is_some()).hash(&mut hasher);
 
         // The first number tells the kinds of stimulus apart.
         match stimulus {
@@ -159,6 +160,7 @@ impl<P: Protocol> Cluster<P> {
         CachedStep {
             node: host.node.clone(),
             restart_handler: host.program_disk.clone(),
+            own_fields: host.own_fields.clone(),
             effects: out.list.as_slice().into(),
             extra_fields: self.network.attached_to_next().into(),
         }
@@ -174,6 +176,7 @@ impl<P: Protocol> Cluster<P> {
         let host = self.host_mut(id);
         host.node = step.node.clone();
         host.program_disk = step.restart_handler.clone();
+        host.own_fields = step.own_fields.clone();
         self.network.attach_to_next(step.extra_fields.iter().cloned());
 
         let mut out = Effects::new(id, cause.map(|envelope| envelope.from), self.world());

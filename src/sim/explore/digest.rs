@@ -58,9 +58,9 @@ pub fn host_digest<P: Protocol>(host: &Host<P>, renaming: NodeRenaming) -> u128 
     let digest = digest_of(state, renaming);
 
     // What an external program has stored is plain text, in which no node can be renamed.
-    match &host.program_disk {
-        Some(handler) => digest ^ digest_of(handler, NodeRenaming::IDENTITY),
-        None => digest,
+    match (&host.program_disk, &host.own_fields) {
+        (None, None) => digest,
+        stored => digest_of((digest, stored), NodeRenaming::IDENTITY),
     }
 }
 
