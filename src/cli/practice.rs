@@ -19,6 +19,7 @@ use crate::tui::practice;
 use serde_json::{Value, json};
 
 mod exam_files;
+mod shares;
 mod sheet;
 
 /// The default seed of `--json`. An exam has none, because students could print its key.
@@ -70,12 +71,18 @@ pub fn practice(
 
     // Programs that read the JSON of a protocol rely on every case having a node and a trace.
     let scope = if arguments.json { Scope::SingleNodes } else { Scope::Everything };
-    let rules = select_rules(&topics, scope)?;
+    let rules_by_topic = select_rules(&topics, scope)?;
+    let rules = rules_by_topic.concat();
 
     if let Some(count) = arguments.sheet {
         let seed = arguments.seed.map_or_else(random_seed, Ok)?;
-        let exam =
-            sheet::ExamRequest { rules, topics: &topics, count, seed, title: arguments.title.as_deref() };
+        let exam = sheet::ExamRequest {
+            rules_by_topic,
+            topics: &topics,
+            count,
+            seed,
+            title: arguments.title.as_deref(),
+        };
         return exam_files::write(&exam, arguments, catalog);
     }
     if arguments.json {
@@ -113,8 +120,8 @@ fn print_questions(mut pool: CasePool, count: u64, catalog: &MessageCatalog) -> 
     out.end()
 }
 
-/// The rules that the topics stand for. Without topics, those of the default protocol.
-fn select_rules(topics: &[&str], scope: Scope) -> Result<Vec<PracticeRule>, Diagnostic> {
+/// The rules that each topic stands for. Without topics, those of the default protocol.
+fn select_rules(topics: &[&str], scope: Scope) -> Result<Vec<Vec<PracticeRule>>, Diagnostic> {
     let topics = if topics.is_empty() { &[DEFAULT_PROTOCOL] } else { topics };
 
     let mut selected = Vec::new();
@@ -127,7 +134,7 @@ fn select_rules(topics: &[&str], scope: Scope) -> Result<Vec<PracticeRule>, Diag
         if topic == COURSE {
             matching.sort_by_key(|rule| COURSE_RULES.iter().position(|name| *name == rule.name));
         }
-        selected.extend(matching);
+        selected.push(matching);
     }
     Ok(selected)
 }

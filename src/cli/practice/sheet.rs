@@ -8,6 +8,7 @@
 //! state* is the table of the state that it starts from. The *key* is the part of the exam with the solutions. The
 //! values in `context!` have the names that `sheet.html` uses.
 
+use super::shares::Shares;
 use crate::cli::page::{languages_starting_with, render};
 use crate::diagram::overview;
 use crate::explain::step::{StepDescriber, StepDescription, event};
@@ -34,7 +35,7 @@ const HUES: u64 = 4;
 
 /// What the command line asks for.
 pub struct ExamRequest<'a> {
-    pub rules: Vec<PracticeRule>,
+    pub rules_by_topic: Vec<Vec<PracticeRule>>,
     /// The topics as they were given, to print the command that makes the same sheet.
     pub topics: &'a [&'a str],
     pub count: u64,
@@ -105,12 +106,16 @@ pub struct Sheet {
 impl Sheet {
     /// Draws the questions at random. The language `first` is shown first, and sets the level of detail.
     pub fn new(exam: &ExamRequest<'_>, first: Language) -> Result<Sheet, Diagnostic> {
-        let mut pool = CasePool::new(exam.seed, interleave(&exam.rules));
+        let mut pool = CasePool::new(exam.seed, interleave(&exam.rules_by_topic.concat()));
+        let mut shares = Shares::new(&exam.rules_by_topic, exam.count);
         let mut questions = Vec::new();
         for _ in 1..exam.count {
-            questions.push(ExamQuestion { question: pool.next_question()?, harm: None });
+            pool.skip_to_rule(|rule| shares.has_room_for(rule));
+            let question = pool.next_question()?;
+            shares.add(question.rule().name);
+            questions.push(ExamQuestion { question, harm: None });
         }
-        questions.push(last_question(&mut pool)?);
+        questions.push(last_question(&mut pool, &shares)?);
 
         let languages = languages_starting_with(first).into_iter();
         let articles = languages.map(|language| article(exam, &questions, language)).collect();
@@ -180,11 +185,19 @@ fn interleave(rules: &[PracticeRule]) -> Vec<PracticeRule> {
     mixed
 }
 
-/// A question in which a wrong answer does harm, if one can be found. Otherwise the next question of the pool.
-fn last_question(pool: &mut CasePool) -> Result<ExamQuestion, Diagnostic> {
+/// A question in which a wrong answer does harm, if one can be found. Otherwise the next that fits the shares.
+fn last_question(pool: &mut CasePool, shares: &Shares<'_>) -> Result<ExamQuestion, Diagnostic> {
     let mut harmless = Vec::new();
-    for _ in 0..MAX_ATTEMPTS {
+    for attempt in 1..=MAX_ATTEMPTS {
+        // Until the last attempt, no rule is skipped, because a seed's later questions depend on the earlier draws.
+        if attempt == MAX_ATTEMPTS && harmless.is_empty() {
+            pool.skip_to_rule(|rule| shares.has_room_for(rule));
+        }
         let question = pool.next_question()?;
+        if !shares.has_room_for(question.rule().name) {
+            continue;
+        }
+
         if let Some(harm) = find_harm(&question) {
             return Ok(ExamQuestion { question, harm: Some(harm) });
         }

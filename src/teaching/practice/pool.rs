@@ -82,6 +82,13 @@ impl CasePool {
         Ok(question)
     }
 
+    /// Passes over the rules that are not wanted next, unless none is.
+    pub fn skip_to_rule(&mut self, is_wanted: impl Fn(&str) -> bool) {
+        let upcoming = self.rules.iter().cycle().skip(self.drawn.len());
+        let skipped = upcoming.take(self.rules.len()).position(|rule| is_wanted(rule.name));
+        self.rules.rotate_left(skipped.unwrap_or(0));
+    }
+
     fn next_rule(&self) -> Result<&'static str, Diagnostic> {
         if self.rules.is_empty() {
             return Err(Diagnostic::from_key("practice.trouble.nothing"));

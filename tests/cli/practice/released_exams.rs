@@ -142,3 +142,21 @@ fn an_exam_about_the_course_stays_the_same_and_has_no_optional_topic() {
         assert!(!questions.contains(&format!("\"rule\":\"{rule}\"")), "{rule}");
     }
 }
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn the_topics_of_an_exam_get_equal_shares_in_any_order() {
+    for topics in ["raft,paxos", "paxos,raft", "votes,paxos"] {
+        for (count, seed) in [(6, "1"), (5, "2")] {
+            let exam = practice(&["--about", topics, "--sheet", &count.to_string(), "--seed", seed]).out;
+            let share = |protocol: &str| exam.matches(&format!(">{protocol} · ")).count();
+
+            // The page has each question in both languages.
+            let [raft, paxos] = [share("Raft") / 2, share("Paxos") / 2];
+            assert!(
+                raft + paxos == count && raft.abs_diff(paxos) <= 1,
+                "{topics} {seed}: {raft} and {paxos}"
+            );
+        }
+    }
+}
