@@ -13,7 +13,7 @@ use super::{StateLocation, WhyAnswer, is_compacted, value_of};
 use crate::catalog::with_empty_disks;
 use crate::explain::step::{StepContext, StepDescription};
 use crate::i18n::Language;
-use crate::model::{Event, FieldPart, Reason, Selector, UiText};
+use crate::model::{Datum, Event, FieldPart, Reason, Selector, UiText};
 use crate::sim::history::timeline::Timeline;
 use crate::sim::history::{History, HistoryReader, MomentId};
 use crate::sim::{Simulation, Step};
@@ -185,6 +185,10 @@ impl<'a> CausalHistory<'a> {
 
     /// Whether the event with this step number wrote a location.
     pub fn wrote(&mut self, step_number: u64, place: StateLocation) -> bool {
+        if self.is_set_by_restart(step_number, place) {
+            return true;
+        }
+
         let profile = self.cluster().profile();
         if !self.timeline.moment(step_number).is_some_and(|moment| place.may_be_written(moment, profile)) {
             return false;
@@ -209,6 +213,20 @@ impl<'a> CausalHistory<'a> {
             // For these, the summary is exact.
             StateLocation::Field(..) | StateLocation::Up(_) | StateLocation::Bug(_) => true,
         }
+    }
+
+    /// Whether a step restarts a node with a flag in memory that is set because of that restart, as the respect for a
+    /// lease is. The node has forgotten what set the flag before, even if its value is the same.
+    fn is_set_by_restart(&mut self, step_number: u64, place: StateLocation) -> bool {
+        let StateLocation::Field(node, part) = place else { return false };
+        let is_restart =
+            self.timeline.moment(step_number).is_some_and(|moment| moment.event == Event::Restart(node));
+        if !is_restart || part.field.is_on_disk() {
+            return false;
+        }
+
+        let Some(step) = self.step(step_number) else { return false };
+        step.before_and_after.as_ref().is_some_and(|(_, after)| after.read(part) == Datum::Flag(true))
     }
 
     /// The cluster after a step of this branch, by replay.
