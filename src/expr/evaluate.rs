@@ -177,7 +177,8 @@ impl<'a> Evaluation<'a> {
         Ok(key.as_integer().map_or(Value::Missing, |position| container.item(position)))
     }
 
-    /// Returns a field of a value. For a node or a message, a name that none of them can have is an error.
+    /// Returns a field of a value. For a node or a message, a name that none of them can have is an error, as
+    /// is any field of a node's name.
     fn field(&self, value: &Value<'a>, name: &str) -> Evaluated<'a> {
         self.spend(1)?;
 
@@ -186,6 +187,11 @@ impl<'a> Evaluation<'a> {
             Value::Message(message) => message.field(name),
             Value::List(_) | Value::Entries(_) if name == "length" => {
                 return Err(Diagnostic::from_key("error.length"));
+            }
+            Value::Keyword(node) if value.node().is_some() => {
+                return Err(
+                    Diagnostic::about_word("error.field-of-name", name).with("name", String::from(*node))
+                );
             }
             _ => return Ok(value.field(name)),
         };

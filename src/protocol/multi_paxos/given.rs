@@ -66,7 +66,7 @@ fn parse_slots(text: &str) -> Option<Slots> {
             SlotValue::default()
         } else {
             // Each slot holds a request of its own, with a number that no client will use.
-            SlotValue { command: Some(command.into()), request: u64::MAX - slot, is_read: false }
+            SlotValue { command: Some((*command).into()), request: u64::MAX - slot, is_read: false }
         };
         slots.insert(slot, (ballot, value));
     }

@@ -69,7 +69,7 @@ pub(crate) fn checked_initial_state(config: &Config, given: &GivenFields) -> Res
                 return Err(error.with("names", config.acceptors()).at_column(*column));
             }
 
-            let (ballot, rest) = value.split_at(value.find(':').unwrap_or(value.len()));
+            let (ballot, rest) = value.split_at(value.find([plant::ENCODED, ':']).unwrap_or(value.len()));
             if parse_number(ballot).is_some() {
                 *value = format!("{ballot}.{first_proposer}{rest}");
             } else if let Some(parsed) = plant::parse_ballot(ballot)

@@ -1,14 +1,15 @@
 //! Notices commands that are valid, but probably do not mean what their author meant.
 //!
 //! A request takes the rest of its line as the value, so `propose n1 plum ballot=7` and `write n1 x=1; settle` are
-//! each one request, and `given n1 2255` is one entry. Stored scripts may rely on that. The command therefore runs as it
-//! is, and the user gets a note.
+//! each one request, `given n1 2255` is one entry, and `given n1 1:add 4` is two. Stored scripts may rely on that. The
+//! command therefore runs as it is, and the user gets a note.
 
 use super::parse::{Grammar, canonical_verb, canonical_verb_of, parse};
-use super::{InitialFields, ScriptCommand, abbreviate_to_terms};
+use super::{InitialFields, ScriptCommand, abbreviate_to_terms, as_typed};
 use crate::model::lookalike::fold_to_ascii;
 use crate::model::{Event, NodeId, UiText};
 use crate::util::text::join;
+use std::collections::BTreeSet;
 
 /// What separates commands in a shell.
 const SEPARATORS: [&str; 2] = [";", "&&"];
@@ -18,10 +19,12 @@ const BALLOT_NAMES: [&str; 6] = ["ballot", "round", "number", "n", "id", "propos
 
 impl Grammar {
     /// A note for a request whose value seems to include another command, a ballot number or quotes around it, and for
-    /// a given log that seems to lack its commas.
-    pub(crate) fn note_on_syntax_in_value(&self, command: &ScriptCommand) -> Option<UiText> {
+    /// a given log that seems to lack its commas or quotes. `line` is the command as it was typed.
+    pub(crate) fn note_on_syntax_in_value(&self, command: &ScriptCommand, line: &str) -> Option<UiText> {
         if let ScriptCommand::Given(nodes) = command {
-            return nodes.iter().find_map(|(node, fields)| terms_without_commas(*node, fields));
+            return nodes.iter().find_map(|(node, fields)| {
+                terms_without_commas(*node, fields).or_else(|| value_without_quotes(*node, fields, line))
+            });
         }
 
         let ScriptCommand::Event(Event::Request(node, value)) = command else { return None };
@@ -61,6 +64,27 @@ fn terms_without_commas(node: NodeId, fields: &InitialFields) -> Option<UiText> 
 
     let note = UiText::plain("given.no-commas").with("node", node).with("right", join(digits.chars(), ","));
     Some(note.with("word", digits))
+}
+
+/// Finds an entry without a value that only a space separates from the value of the entry before it.
+fn value_without_quotes(node: NodeId, fields: &InitialFields, line: &str) -> Option<UiText> {
+    let (_, log, _) = as_typed(fields).into_iter().find(|(field, ..)| field == "log")?;
+    let entries: Vec<&str> = log.split(',').collect();
+    let words: Vec<&str> = line.split_whitespace().collect();
+    // The text on both sides of each space, up to the next separator.
+    let neighbors: BTreeSet<[&str; 2]> = words
+        .array_windows()
+        .filter_map(|[left, right]| {
+            Some([left.rsplit([',', '[']).next()?, right.split([',', ';', ']']).next()?])
+        })
+        .collect();
+
+    let [entry, number] = entries.array_windows().find(|pair @ [entry, next]| {
+        entry.contains(':') && !next.contains(':') && neighbors.contains(*pair)
+    })?;
+    let (term, value) = entry.split_once(':')?;
+    let note = UiText::plain("given.no-quotes").with("node", node).with("word", format!("{entry} {number}"));
+    Some(note.with("right", format!("{term}:\"{value} {number}\"")))
 }
 
 /// Finds a verb after a separator.

@@ -2,7 +2,7 @@
 
 use crate::model::{Entry, Log, NodeId, NodeSet};
 use crate::protocol::PlantError;
-use crate::protocol::plant::EMPTY_SLOT;
+use crate::protocol::plant::{EMPTY_SLOT, split_item};
 use crate::protocol::raft::{Disk, Out, Raft, Role};
 use crate::util::text::parse_number;
 
@@ -148,12 +148,12 @@ pub(crate) fn parse_log(text: &str) -> Option<Log> {
     }
 
     for entry in text.split(',') {
-        let (term, command) = entry.split_once(':')?;
+        let (term, command) = split_item(entry)?;
         let term = parse_term(term)?;
-        if term < log.last_term().max(1) || command.is_empty() {
+        if term < log.last_term().max(1) {
             return None;
         }
-        log.push(Entry { term, command: Some(command.into()), request_number: 0 });
+        log.push(Entry { term, command: Some((*command).into()), request_number: 0 });
     }
     Some(log)
 }

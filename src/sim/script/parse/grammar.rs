@@ -391,8 +391,12 @@ pub fn parse_node(name: &str, nodes: u8, names: &NodeNames) -> Result<NodeId, Di
     }
 
     let last_node = NodeId::all(nodes).next_back();
-    let error =
-        Diagnostic::about_word("error.node", name).of_kind(ErrorKind::UnknownNode).with("last", last_node);
+    let error = if names.are_standard() {
+        Diagnostic::about_word("error.node", name).with("last", last_node)
+    } else {
+        Diagnostic::about_word("error.named-node", name).with("nodes", NodeSet::full(nodes))
+    };
+    let error = error.of_kind(ErrorKind::UnknownNode);
     Err(Diagnostic { suggestion: intended_node(name, nodes).map(|node| names.of(node).into()), ..error })
 }
 

@@ -177,6 +177,20 @@ fn a_resumed_run_has_the_promises_and_links_that_were_typed() {
     assert!(saved.contains("n1 accepted=5:⊥\n") && saved.contains("n2 promised=5\n"), "{saved}");
 }
 
+#[test]
+fn a_value_in_quotes_or_brackets_is_resumed_and_saved() {
+    for (protocol, line, condition) in [
+        ("raft", r#"given n1 1:"add 4; #5",1:put(k,4); n2 1"#, "n2.log[0].command == 'add 4; #5'"),
+        ("raft", r#"given n1 1:"tea""#, "n1.log[0].command == 'tea'"),
+        ("paxos", r#"given n1 (4, "nil")"#, "n1.accepted_value == 'nil'"),
+        ("multi-paxos", "given n1 1.1:put(k, 4),-,2.2:b", "n1.accepted['1'].value == 'put(k, 4)'"),
+    ] {
+        let saved = assert_resumes(&format!("cluster {protocol} format=5"), &[line]).script();
+        let (_, error) = Session::from_script(&format!("{saved}expect {condition}\n")).unwrap();
+        assert!(error.is_none(), "{saved}: {error:?}");
+    }
+}
+
 /// Release 0.16 wrote each journal, and saved the run beside it in the same session. Never regenerate them.
 #[test]
 fn the_journals_of_0_16_resume_in_the_state_that_it_reached() {
