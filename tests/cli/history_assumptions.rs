@@ -4,7 +4,10 @@
 use crate::common::tier::Thin;
 use crate::history_logs::{assert_result, table};
 use crate::history_notations::report;
+use crate::history_verdicts::fixture;
 use serde_json::json;
+
+mod generated;
 
 const PASSES: i32 = 0;
 const FAILS: i32 = 1;
@@ -180,6 +183,38 @@ fn statuses() -> Vec<Case> {
     ]
 }
 
+/// Logs whose verdict would change if a word meant something else.
+fn unknown_words() -> Vec<Case> {
+    let numbered_errors: Vec<String> = (0..9).map(|number| format!("get,,gone {number}")).collect();
+    let failed_read = "0 :invoke :write 1\n0 :ok :write 1\n1 :invoke :read nil\n1 :fail :read nil";
+    vec![
+        case(fixture("lost-key.csv"), "key not found=not-found", PASSES),
+        case(fixture("lost-key.edn"), "--status read:key-does-not-exist=not-found", PASSES),
+        case(format!("{failed_read} [:no-document 7]"), "--status read:no-document=not-found", PASSES),
+        case(fixture("refused-put.csv"), "--status write:ErrVersion=fail", PASSES),
+        case(fixture("some.csv"), "`Some(5)`", FAILS),
+        case(fixture("reads-not-logged.csv"), "empty-results", FAILS),
+        case(table("value,result", "put,1,ok;get,,ok;get,,gone"), "empty-results", FAILS),
+        case(table("value", "append,a;append,b;get,Some(ab)"), "`Some(ab)`", FAILS),
+        case(table("value,status", "put,1,200;put,2,202;get,1,200"), "--status 202=ok", PASSES),
+        case(table("value,status", "put,1,ok;put,2,transferred;get,1,ok"), "transferred=ok", PASSES),
+        case(table("value,status", "put,1,ok;put,2,;get,2,ok"), "--status write:=fail", PASSES),
+        case(table("value,error", &format!("put,1,;{}", numbered_errors.join(";"))), "`gone 0`", PASSES),
+        // Neither word alone changes the verdict.
+        case(table("key,value,status", "put,y,1,ok;put,x,1,nack;get,x,1,hit"), "write:nack=fail", PASSES),
+        case(table("value,status", "put,1,failed;get,1,ok;get,gone,ok"), "failed=unknown", FAILS),
+    ]
+}
+
+/// Logs that contradict themselves.
+fn contradictions() -> Vec<Case> {
+    vec![
+        case(fixture("jepsen-joined.jsonl"), "line-order", FAILS),
+        case(fixture("two-runs.jsonl"), "one-run", FAILS),
+        case(fixture("end-in-ms.csv"), "one-unit", PASSES),
+    ]
+}
+
 /// Several doubts at once, also beside a question about the reading of a status or a duration.
 fn combinations() -> Vec<Case> {
     let all = "client,start,end,op,value,doc\nA,5,5,read,[1],a\nA,5,5,write,[1],b\nA,0,1,read,7,a";
@@ -248,6 +283,59 @@ fn the_printed_command_settles_statuses_that_may_hide_a_violation() {
 }
 
 #[test]
+#[cfg(unix)]
+fn the_printed_command_settles_unknown_words_and_contradictions() {
+    assert_confirmed_in_one_run([unknown_words(), contradictions()].into_iter().flatten().collect(), "en");
+}
+
+#[test]
+fn the_meaning_of_a_word_settles_the_verdict() {
+    let many_errors = table("value,error", "put,1,;get,,a;get,,b;get,,c;get,,d;get,,e;get,,g;get,,h");
+    for (log, option, status) in [
+        (fixture("lost-key.edn"), "read:key-does-not-exist=not-found", FAILS),
+        (fixture("refused-put.csv"), "write:ErrVersion=fail", FAILS),
+        (fixture("fail-deadline.csv").replace("context deadline exceeded", "EOF"), "fail=unknown", PASSES),
+        (fixture("null-status.jsonl"), "write:=unknown", PASSES),
+        (table("value", "put,1;get,gone"), "read:gone=not-found", FAILS),
+        (table("value", "put,1;get,gone"), "read:gone=unknown", PASSES),
+        (many_errors, "read:*=not-found", FAILS),
+        // The meaning of an empty status does not spread to the empty errors beside it.
+        (table("value,status,error", "put,1,ok,;put,2,,;get,nil,ok,"), "write:=unknown", FAILS),
+    ]
+    .thin(3)
+    {
+        assert_result(&log, &["--status", option], status, "inearizable");
+    }
+}
+
+#[test]
+fn a_verdict_that_rests_on_no_unknown_word_stands() {
+    for (log, status) in [
+        (fixture("error-as-result.csv"), PASSES),
+        (fixture("fail-deadline.csv"), PASSES),
+        (fixture("thread-prefix.log"), FAILS),
+        (fixture("thread-prefix.log").replace("INFO [Thread-2]", "DEBUG [main]"), FAILS),
+        (pairs("INFO ", "WARN ").replace(" op=", " status=ok op="), FAILS),
+        (fixture("lost-key.edn").replace(r#"[:key-does-not-exist "not found"]"#, ":net-timeout"), PASSES),
+        (fixture("jepsen-joined.jsonl").replace(r#"1, "time": 40"#, r#"2, "time": 70"#), PASSES),
+        // The violation remains without the read of `gone`, and `nil` is a result.
+        (table("value", "put,1;get,gone;put,2;get,1"), FAILS),
+        (table("value", "get,;put,1;get,nil"), FAILS),
+        (table("value,status", "put,1,ok;put,2,fail;get,2,ok"), FAILS),
+        (table("value", "put,a;append,b;append,c;get,acb"), FAILS),
+        // Typed histories and Jepsen's have only values as results.
+        ("A 0 1 put x 5\nB 2 3 get x 7".into(), FAILS),
+        (jepsen(&[["write", "5", "5"], ["read", "nil", "7"]]), FAILS),
+        // Threads share a name, but the rows go on in time.
+        (format!("{HEADER}\nA,0,3,put,x,1\nA,1,4,put,x,2\nA,5,6,get,x,nil"), FAILS),
+    ]
+    .thin(3)
+    {
+        assert_result(&log, &[], status, "inearizab");
+    }
+}
+
+#[test]
 fn a_pass_stands_if_a_status_means_no_reply_or_its_meaning_does_not_matter() {
     for reason in ["timeout", "connection reset"] {
         let rows = format!("put,,1,true,;cas,1,2,false,{reason};get,,,false,{reason};get,,2,true,");
@@ -296,10 +384,18 @@ fn a_doubt_says_what_is_at_stake() {
 }
 
 fn all_cases() -> Vec<Case> {
-    [columns_and_cells(), statuses(), texts_and_times(), values(), combinations()]
-        .into_iter()
-        .flatten()
-        .collect()
+    [
+        columns_and_cells(),
+        statuses(),
+        unknown_words(),
+        contradictions(),
+        texts_and_times(),
+        values(),
+        combinations(),
+    ]
+    .into_iter()
+    .flatten()
+    .collect()
 }
 
 #[test]
@@ -467,6 +563,8 @@ fn a_refusal_names_its_cause() {
         ("C1: |--Ax--|", "`append(x)`"),
         ("C1: |--append x--|", "`append(x)`"),
         ("C1: |--W1--|", "`write(1)`"),
+        (&fixture("steps-under-write.edn"), "history:1:47: `[[:w 1 5]]` holds the steps of a transaction"),
+        (&fixture("stamp-before-process.log"), "history:1:66: Expected a process"),
     ]
     .thin(3)
     {

@@ -3,7 +3,7 @@
 use crate::common::tier::Thin;
 use crate::history_notations::{check, report};
 
-fn fixture(name: &str) -> String {
+pub fn fixture(name: &str) -> String {
     std::fs::read_to_string(format!("{}/tests/fixtures/client_logs/{name}", env!("CARGO_MANIFEST_DIR")))
         .unwrap()
 }

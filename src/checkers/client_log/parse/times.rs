@@ -113,7 +113,7 @@ impl ExactTime {
     }
 
     /// What times are compared by.
-    fn value(self) -> (u64, u128) {
+    pub(super) fn value(self) -> (u64, u128) {
         (self.integer_part, self.fraction)
     }
 
