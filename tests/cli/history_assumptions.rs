@@ -190,7 +190,7 @@ fn unknown_words() -> Vec<Case> {
     vec![
         case(fixture("lost-key.csv"), "key not found=not-found", PASSES),
         case(fixture("lost-key.edn"), "--status read:key-does-not-exist=not-found", PASSES),
-        case(format!("{failed_read} [:no-document 7]"), "--status read:no-document=not-found", PASSES),
+        case(format!("{failed_read} [:no-document \"x\"]"), "--status read:no-document=not-found", PASSES),
         case(fixture("refused-put.csv"), "--status write:ErrVersion=fail", PASSES),
         case(fixture("some.csv"), "`Some(5)`", FAILS),
         case(fixture("reads-not-logged.csv"), "empty-results", FAILS),
@@ -315,6 +315,7 @@ fn a_verdict_that_rests_on_no_unknown_word_stands() {
         (fixture("fail-deadline.csv"), PASSES),
         (fixture("thread-prefix.log"), FAILS),
         (fixture("thread-prefix.log").replace("INFO [Thread-2]", "DEBUG [main]"), FAILS),
+        (table("value,unknown", "put,1,true;get,1,false"), PASSES),
         (pairs("INFO ", "WARN ").replace(" op=", " status=ok op="), FAILS),
         (fixture("lost-key.edn").replace(r#"[:key-does-not-exist "not found"]"#, ":net-timeout"), PASSES),
         (fixture("jepsen-joined.jsonl").replace(r#"1, "time": 40"#, r#"2, "time": 70"#), PASSES),
@@ -468,7 +469,7 @@ fn what_is_known_to_be_harmless_needs_no_second_run() {
 
 #[test]
 fn the_field_initial_is_used() {
-    for (initial, result, status) in [("3", "3", PASSES), (r#"{"x": 3}"#, "3", PASSES), ("null", "3", FAILS)]
+    for (initial, result, status) in [("3", "3", PASSES), (r#"{"x": 3}"#, "3", PASSES), ("3", "null", FAILS)]
     {
         assert_result(&wrapped(&format!(r#""initial": {initial}"#), result), &[], status, "inearizable");
     }

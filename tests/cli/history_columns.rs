@@ -166,7 +166,11 @@ fn assert_no_wrong_verdict(seed: u64) {
         Meaning::Status => "status",
         Meaning::PreviousValue => return,
     };
-    let told = check(table(&rows).as_bytes(), &["--column", &format!("{name}={role}"), "--initial", "nil"]);
+    let column = format!("--column={name}={role}");
+    let told = check(
+        table(&rows).as_bytes(),
+        &[&column, "--initial=nil", "--accept=unwritten-values", "--accept=empty-results"],
+    );
     assert_eq!(told.code, truth, "seed {seed}: {meaning:?}\n{}\n{told:?}", table(&rows));
 }
 

@@ -65,7 +65,8 @@ fn assert_settled(log: &str, advice: &[Advice]) {
 
 #[test]
 fn a_log_in_which_nothing_succeeded_is_undecided() {
-    let log = format!("{HEADER},status\nA,0,1,put,x,1,connection refused\nB,2,3,get,x,,connection refused");
+    let log =
+        format!("{HEADER},status\nA,0,1,put,x,1,connection refused\nB,2,3,get,x,nil,connection refused");
     assert_settled(
         &log,
         &[Edit { says: "log their replies", from: "connection refused", to: "ok", status: FAILS }],
@@ -115,11 +116,11 @@ fn initial_values_are_doubted_in_every_kind_of_log() {
     assert_settled(partly_stated, &[Add("--initial y=2", PASSES), Add("--initial y=nil", FAILS)]);
 
     let many_keys: Vec<String> = (0..200).map(|key| format!("A {key} {key} read k{key} {key}")).collect();
-    assert_settled(&many_keys.join("\n"), &[Add("--initial nil", FAILS)]);
+    assert_settled(&many_keys.join("\n"), &[Add("--accept unwritten-values --initial nil", FAILS)]);
 
     // Neither guess alone is to blame here.
     let two_guesses = "client,start,end,op,user_id,value\nA,0,1,put,x,1\nB,2,3,get,y,0";
-    assert_settled(two_guesses, &[Add("--accept user_id", FAILS)]);
+    assert_settled(two_guesses, &[Add("--accept user_id --accept unwritten-values", FAILS)]);
     assert_status(two_guesses, "--column user_id=key --initial 0", PASSES);
     assert_settled("0 :invoke :read nil\n0 :ok :read 2", &both);
 }
@@ -353,7 +354,7 @@ fn the_advice_on_every_other_doubt_leads_to_a_verdict() {
         ),
         (
             format!("{HEADER},status\n{}\nB,2,3,get,x,1,", odd_statuses.join("\n")),
-            vec![edit("Log one word for each outcome", "1,s", "1,error ", PASSES)],
+            vec![edit("every unknown status (such as `s0`", "1,s", "1,timeout ", PASSES)],
         ),
         (
             "client,start,duration_ms,op,value\nA,0,1,put,1\nB,2,1,get,nil".into(),
@@ -377,7 +378,7 @@ fn the_advice_on_every_other_doubt_leads_to_a_verdict() {
             format!("{HEADER},answer\nA,0,1,put,x,1,\nB,2,3,get,x,,1"),
             vec![edit("what a read returned", "answer", "result", PASSES)],
         ),
-        ("A 0 1 put x 1.0\nB 2 3 get x 1".into(), vec![edit("log them the same way", "1.0", "1", PASSES)]),
+        ("A 0 1 put x 1.0\nB 2 3 get x 1".into(), vec![edit("log the value as it was written", "1.0", "1", PASSES)]),
         (
             "client,start,end,op,value\nA,12:59:58,12:59:59,put,1\nB,01:00:01,01:00:02,get,1".into(),
             vec![edit("write the hours from 00 to 23", "01:00:", "13:00:", PASSES)],

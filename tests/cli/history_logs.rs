@@ -4,6 +4,9 @@ use crate::common::tier::Thin;
 use crate::history_notations::{check, report};
 use serde_json::{Value, json};
 
+/// Confirms that a read has returned a value that nobody wrote.
+const UNWRITTEN: &str = "--accept=unwritten-values";
+
 /// The output as one line, since long sentences are wrapped.
 fn text(input: &str, options: &[&str]) -> String {
     let output = check(input.as_bytes(), options);
@@ -38,7 +41,7 @@ fn only_an_explicit_failure_has_no_effect() {
         ("status", json!("OK"), json!("Success"), APPLIED),
         ("Status Code", json!(200), json!(503), UNKNOWN),
         ("outcome", json!(":ok"), json!(":info"), UNKNOWN),
-        ("error", json!(null), json!("failed to read the reply, giving up"), UNKNOWN),
+        ("error", json!(null), json!("failed to read the reply, connection lost"), UNKNOWN),
         ("err", json!(""), json!("None"), APPLIED),
         ("result", json!("ok"), json!("TimeoutError"), UNKNOWN),
         ("result", json!("ok"), json!("fail"), NO_EFFECT),
@@ -114,7 +117,7 @@ fn dates_are_compared_across_zones_days_and_years() {
     .thin(3)
     {
         let list = format!("A {write_end} {write_end} put x 1\nB {read_start} {read_start} get x nil");
-        let table = format!("A;{write_end};{write_end};put;x;1\nB;{read_start};{read_start};get;x;");
+        let table = format!("A;{write_end};{write_end};put;x;1\nB;{read_start};{read_start};get;x;nil");
         for log in [list, table] {
             assert_eq!(report(&log, &[])["prefix"]["last"]["start"], seconds, "{log}");
         }
@@ -145,7 +148,8 @@ fn json_values_are_exact_and_may_be_left_out() {
     for (read, expected) in
         [(json!("null"), true), (json!(null), false), (json!("“é\"\\"), true), (json!("\"é\"\\"), false)]
     {
-        assert_eq!(report(&format!("{:#}", objects(read.clone())), &[])["linearizable"], expected, "{read}");
+        let log = format!("{:#}", objects(read.clone()));
+        assert_eq!(report(&log, &[UNWRITTEN])["linearizable"], expected, "{read}");
     }
     assert!(text("{\"what\": 1}", &[]).contains("recognized as `client`, `start`, `end`, `operation`."));
 }
@@ -161,7 +165,11 @@ fn a_placeholder_is_a_value_only_if_the_history_has_it() {
         ("A 0 1 put x 1\nA 2 3 get x timeout", &[], true),
         ("A 0 1 put x timeout\nA 2 3 put x 1\nA 4 5 get x timeout", &[], false),
         ("client,start,end,op,key,value\nA,0,1,get,x,\nA,2,3,put,x,1", &[], true),
-        ("client,start,end,op,result\nA,0,1,\"put(x,1)\",\nA,2,3,get(x),", &[], false),
+        (
+            "client,start,end,op,result\nA,0,1,\"put(x,1)\",\nA,2,3,get(x),",
+            &["--accept=empty-results"],
+            false,
+        ),
         ("client,start,end,op,key,value,result\nA,0,1,get,x,,ok", &[], true),
     ]
     .thin(3)
@@ -240,7 +248,7 @@ fn logs_that_invite_a_wrong_guess_get_the_right_verdict() {
         ("shifted-cell.csv", 3, "`expected` has cells"),
         ("shifted-null.jsonl", 0, "write x nil"),
         ("nested-output.jsonl", 0, "`output.value` (read)"),
-        ("wrong-end-column.jsonl", 1, "`response` (result)"),
+        ("wrong-end-column.jsonl", 3, "returned `20`"),
         ("parenthesis.csv", 0, "`timeout` as an unknown outcome (1)"),
         ("float-times.csv", 0, "(2 operations)"),
         ("iso-time.csv", 0, "(2 operations)"),
@@ -284,7 +292,7 @@ fn options_override_the_built_in_names() {
 #[test]
 fn an_ambiguous_log_has_no_verdict_until_an_option_explains_it() {
     for (rows, named, option, code) in [
-        ("status\nA,0,1,put,x,1,stored\nA,2,3,get,x,,ok", "`stored`", ["--status", "stored=ok"], 1),
+        ("status\nA,0,1,put,x,1,stored\nA,2,3,get,x,nil,ok", "`stored`", ["--status", "stored=ok"], 1),
         (
             "ok\nA,0,1,put,x,1,true\nA,2,3,put,x,2,\nA,4,5,get,x,1,true",
             "an empty status",
@@ -371,11 +379,15 @@ fn a_rival_reading_that_changes_the_verdict_is_named_with_options_for_both_verdi
     let durations = "client,start,response_time,op,value\nA,1,5,put,1\nA,10,12,put,2\nB,13,30,get,1";
     for (log, options, code) in [
         (table("old,value,status", "put,,1,ok;cas,1,2,swapped;get,,1,ok"), "--status swapped=ok", 1),
-        (table("old,value,status", "put,,1,ok;cas,1,2,mismatch;get,,2,ok"), "--status mismatch=refused", 1),
+        (
+            table("old,value,status", "put,,1,ok;cas,1,2,mismatch;get,,2,ok"),
+            "--status cas:mismatch=refused",
+            1,
+        ),
         (table("value,status", "put,1,created;put,2,updated;get,1,ok"), "--status updated=ok", 1),
-        (table("value,status", "put,1,ok;get,1,ok;get,,absent"), "--status absent=not-found", 1),
+        (table("value,status", "put,1,ok;get,1,ok;get,,absent"), "--status read:absent=not-found", 1),
         (table("value,ok,error", "put,1,true,;put,2,,;get,1,true,"), "--status write:=unknown", 0),
-        (write_and_read(r#""value":1,"error":{}"#, r#""value":null"#), "--status \"{}=ok\"", 1),
+        (write_and_read(r#""value":1,"error":{}"#, r#""value":null,"error":false"#), "--status \"{}=ok\"", 1),
         (table("value,result", "set,a,true;set,b,false;get,,b"), "--status write:false=fail", 1),
         (durations.into(), "--column response_time=duration", 0),
     ] {
@@ -408,26 +420,32 @@ fn a_column_that_changes_the_verdict_is_named_and_can_be_given_its_role() {
     ] {
         let (heading, _) = options.trim_start_matches("--column ").split_once('=').unwrap();
         assert_result(&log, &[], 3, &format!("the column `{heading}`"));
-        assert_result(&log, &[&options.replace(' ', "="), "--initial=nil"], code, "Columns:");
-        assert_result(&log, &["--accept", heading, "--initial=nil"], 1 - code, "Ignored column");
+        assert_result(&log, &[&options.replace(' ', "="), "--initial=nil", UNWRITTEN], code, "Columns:");
+        assert_result(&log, &["--accept", heading, "--initial=nil", UNWRITTEN], 1 - code, "Ignored column");
     }
 }
 
 #[test]
 fn a_rival_reading_with_the_same_verdict_is_only_mentioned() {
     for (log, code) in [
-        (table("old,value,status", "put,,1,ok;cas,1,2,swapped;get,,2,ok"), 0),
-        (table("value,ok,error", "put,1,true,;put,2,,;get,,true,"), 1),
+        (table("old,value,status", "put,,1,ok;put,,2,wedged;put,,3,ok;get,,3,ok"), 0),
+        (table("value,ok,error", "put,1,true,;put,2,,;get,nil,true,"), 1),
     ] {
         assert_result(&log, &[], code, "The verdict is the same with `--");
     }
 }
 
 #[test]
-fn a_rival_reading_that_was_not_checked_leaves_no_verdict() {
+fn many_unknown_statuses_are_tested_as_one() {
     let writes: Vec<String> = (0..40).map(|number| format!("put,1,stored {number}")).collect();
     let log = table("value,status", &format!("put,1,ok;{}", writes.join(";")));
-    assert_result(&log, &[], 3, "too many unknown statuses");
+    assert_result(&log, &[], 0, "The verdict is the same with");
+    assert_result(
+        &format!("{log}A,90,91,put,2,kept\nA,92,93,get,1,ok"),
+        &[],
+        3,
+        "such as `kept`, `stored 0`",
+    );
 }
 
 #[test]
@@ -435,16 +453,16 @@ fn ordinary_columns_and_errors_leave_the_verdict_alone() {
     for (log, code) in [
         (table("server,value", "put,a,1;put,b,2;get,a,1"), 1),
         (table("requestId,value", "put,1,1;put,2,2;get,3,1"), 1),
-        (table("id,value", "put,1,1;get,2,"), 1),
+        (table("id,value", "put,1,1;get,2,nil"), 1),
         (table("idempotency_key,value", "put,a,1;get,b,1"), 0),
-        (table("value,timeout", "put,1,500;get,,500"), 1),
+        (table("value,timeout", "put,1,500;get,nil,500"), 1),
         (table("value,status", "put,1,ok;put,2,busy;get,1,ok"), 0),
         (table("old,value,status", "put,,1,ok;cas,1,2,no quorum;get,,1,ok"), 0),
         (table("old,value,error", "put,,1,;cas,1,2,busy;get,,1,"), 0),
         (table("value,error", "put,1,;put,2,wedged;get,1,"), 0),
         (table("value", "put,1;put,2;get,1").replace("end", "response_time"), 1),
-        ("client,invoke_time,response_time,op,value\nA,2,3,put,1\nB,4,5,get,".into(), 1),
-        ("client,start,response_time,op,value\nA,1002,1003,put,1\nB,1004,1005,get,".into(), 1),
+        ("client,invoke_time,response_time,op,value\nA,2,3,put,1\nB,4,5,get,nil".into(), 1),
+        ("client,start,response_time,op,value\nA,1002,1003,put,1\nB,1004,1005,get,nil".into(), 1),
     ]
     .thin(3)
     {
@@ -465,7 +483,7 @@ fn an_object_is_a_value_both_inside_and_outside_an_envelope() {
     ]
     .thin(3)
     {
-        assert_result(&write_and_read(write, read), &["--accept=collections"], code, "Columns:");
+        assert_result(&write_and_read(write, read), &["--accept=collections", UNWRITTEN], code, "Columns:");
     }
 }
 
@@ -510,15 +528,20 @@ fn there_is_no_verdict_while_the_results_of_reads_may_be_ignored() {
 
     let encoded = table("value,payload", "del,,1;put,a,OK;get,,YQ==");
     assert_result(&encoded, &[], 3, "column `payload`");
-    assert_result(&encoded, &["--column", "payload=ignore"], 1, "Not linearizable");
+    assert_result(&encoded, &["--column=payload=ignore", "--accept=empty-results"], 1, "Not linearizable");
 }
 
 #[test]
 fn values_are_compared_as_text_and_objects_by_their_fields() {
     for (written, read) in [("1.50", "1.5"), ("true", "True"), ("7", "Some(7)")] {
-        assert_result(&table("value", &format!("put,{written};get,{read}")), &[], 1, "compared as text");
+        assert_result(
+            &table("value", &format!("put,{written};get,{read}")),
+            &[UNWRITTEN],
+            1,
+            "compared as text",
+        );
     }
-    assert_result(&table("value", "put,1;get,10"), &[], 1, "nobody had written");
+    assert_result(&table("value", "put,1;get,10"), &[UNWRITTEN], 1, "nobody had written");
 
     let objects = write_and_read(r#""value":{"a":1,"b":[2,null]}"#, r#""value":{"b":[2,null],"a":1}"#);
     assert_result(&objects, &[], 0, r#"read x → {"a":1,"b":[2,null]}"#);
@@ -561,7 +584,7 @@ fn columns_are_combined_only_where_that_is_clear() {
         (parts.clone(), &["--column=a=key", "--column=b=key"], 0, "`a` (key), `b` (key)"),
         (parts, &["--column=a=client", "--column=b=client"], 2, "Only one column"),
         (table("old,value,reply", "cas,,a,1;get,,,a"), &["--column=reply=swapped"], 2, "the role `result`"),
-        (codes, &["--column=code=status"], 3, "--status INVALID_ARGUMENT=fail"),
+        (codes, &["--column=code=status"], 3, "--status write:INVALID_ARGUMENT=fail"),
         (timed("startMillis", "1"), &["--column=tookMicros=duration"], 0, "`tookMicros` (duration)"),
         (
             timed("start", "2026-01-31T18:09:53Z"),

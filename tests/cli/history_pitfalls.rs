@@ -144,7 +144,9 @@ fn a_read_of_a_failed_write_names_it_and_passes_once_it_is_unknown() {
 
     assert!(judge(table).1.contains("--initial 6"));
     assert!(
-        judge_with(&table.replace("put,x,6", "put,x,7"), &["--initial=nil"]).1.contains("nobody had written")
+        judge_with(&table.replace("put,x,6", "put,x,7"), &["--initial=nil", "--accept=unwritten-values"])
+            .1
+            .contains("nobody had written")
     );
 }
 

@@ -74,7 +74,7 @@ fn typed_times_are_exact() {
 #[test]
 fn a_report_blames_the_violation_that_remains() {
     let unwritten = "time=2027-01-04T20:41:05.000Z level=INFO client=3 op=get value=7 duration=1ms\n";
-    let report = report(&format!("{SHORT_CALLS}{unwritten}"), &[]);
+    let report = report(&format!("{SHORT_CALLS}{unwritten}"), &["--accept=unwritten-values"]);
     assert_eq!((&report["prefix"]["last"]["line"], &report["lengthened_calls"]), (&json!(3), &json!(true)));
 }
 
@@ -161,7 +161,10 @@ fn crowded_log(value: &str) -> String {
 
 #[test]
 fn a_read_that_fails_by_itself_needs_no_search_with_longer_calls() {
-    assert!(output_of(&crowded_log("99"), &["--seconds", "1"], FAILS).contains("nobody had written"));
+    assert!(
+        output_of(&crowded_log("99"), &["--seconds=1", "--accept=unwritten-values"], FAILS)
+            .contains("nobody had written")
+    );
 }
 
 #[test]
@@ -204,7 +207,7 @@ fn only_a_word_of_success_confirms_a_write_without_a_duration() {
     {
         let log =
             format!("client,end,duration,op,value,{heading}\nA,2,{duration},put,1,{word}\nB,9,1,get,nil,\n");
-        output_of(&log, &[], status);
+        output_of(&log, &["--status=read:=ok"], status);
     }
 
     // It may have started at any time, and that casts no doubt on the unit of the durations.
@@ -219,7 +222,11 @@ fn a_duration_of_more_than_a_day_needs_its_unit() {
     output_of(&NANOSECONDS.replace("2027-01-04T", ""), &["--column", "time=end"], UNDECIDED);
 
     // Shorter calls cannot remove a violation, and plain numbers have no day.
-    output_of(&NANOSECONDS.replace(r#""get","value":1"#, r#""get","value":7"#), &["--initial", "nil"], FAILS);
+    output_of(
+        &NANOSECONDS.replace(r#""get","value":1"#, r#""get","value":7"#),
+        &["--initial=nil", "--accept=unwritten-values"],
+        FAILS,
+    );
     output_of(&stale_read("start", "0,3000000", "5,3000000"), &[], PASSES);
 }
 

@@ -10,7 +10,7 @@ fn ordinary_logs_need_no_option() {
     for (name, code, message) in [
         ("completion.csv", 1, "`completion` (end)"),
         ("log-index.csv", 1, "Ignored column: `log_index`"),
-        ("version-110.csv", 1, "1.1, which nobody had written"),
+        ("version-110.csv", 3, "`1.1`, which nobody wrote"),
         ("noquorum.csv", 0, "`no quorum` as an unknown outcome"),
         ("json-mixed-names.jsonl", 0, "`client_id` (client)"),
         ("leap-second.csv", 0, "write x 1"),
@@ -93,7 +93,7 @@ fn a_duration_is_converted_to_the_unit_of_the_start() {
 
 #[test]
 fn a_verdict_that_may_rest_on_the_unit_of_a_duration_needs_an_option() {
-    for (rows, code) in [("A,0.1,40,put,1\nA,0.2,40,get,", 0), ("A,1000,4,put,1\nB,2000,4,get,", 1)] {
+    for (rows, code) in [("A,0.1,40,put,1\nA,0.2,40,get,", 0), ("A,1000,4,put,1\nB,2000,4,get,nil", 1)] {
         let log = format!("client,start,latency_ms,op,value\n{rows}");
         assert_result(&log, &[], 3, "a different unit");
         assert_result(&log, &["--column=latency_ms=duration"], code, "Columns:");
@@ -103,7 +103,7 @@ fn a_verdict_that_may_rest_on_the_unit_of_a_duration_needs_an_option() {
 #[test]
 fn a_return_belongs_to_the_call_of_its_client_and_request() {
     for (rows, code, message) in [
-        ("1,a,,call,put,x,1;2,a,,return,,,ok;3,b,,call,get,x,;4,b,,return,,,", 1, "stale"),
+        ("1,a,,call,put,x,1;2,a,,return,,,ok;3,b,,call,get,x,;4,b,,return,,,nil", 1, "stale"),
         ("1,a,,invoke,put,x,1;2,a,,fail,put,x,1;3,b,,invoke,get,x,;4,b,,ok,get,x,1", 1, "1 failed"),
         ("1,a,,call,put,x,1;3,a,,call,get,x,;4,a,,return,get,x,1", 0, "(2 operations)"),
         ("1,a,7,call,put,x,1;2,a,8,call,get,x,;3,a,7,return,,,;4,a,8,return,,,", 0, "read x → nil"),

@@ -51,24 +51,19 @@ fn other_messages_are_skipped_but_damaged_operations_are_not() {
 
 #[test]
 fn two_spellings_of_a_value_leave_the_verdict_open() {
-    let log =
-        |written, read| format!("client,start,end,op,key,value\nA,0,1,put,x,{written}\nA,4,5,get,x,{read}\n");
     for (written, read) in [("1.0", "1"), ("1", "1.0"), ("tea", "b'tea'")] {
-        assert_verdict(
-            &log(written, read),
-            3,
-            &format!("`{read}`, but the value that was written is `{written}`"),
-        );
+        let typed = format!("A 0 1 put x {written}\nA 4 5 get x {read}\n");
+        for log in [format!("client start end op key value\n{typed}"), typed] {
+            assert_verdict(&log, 3, &format!("returned `{read}`, which nobody wrote"));
+        }
     }
-    assert_verdict(&log("1.10", "1.1"), 1, "nobody had written");
-    assert_verdict(&(log("1.0", "1") + "A,2,3,put,x,2"), 1, "Not linearizable");
 }
 
 #[test]
 fn two_spellings_hide_no_violation_elsewhere() {
     let log = "client,start,end,op,key,value\nA,0,1,put,x,1.0\nB,2,3,get,x,1\n";
     for key in ["x", "y"] {
-        for (read, status) in [("nil", 1), ("b'milk'", 1), ("tea", 3), ("b'tea'", 3)].thin(2) {
+        for (read, status) in [("nil", 1), ("b'milk'", 3), ("tea", 3), ("b'tea'", 3)].thin(2) {
             assert_verdict(&format!("{log}A,4,5,put,{key},tea\nB,6,7,get,{key},{read}"), status, "");
         }
     }
@@ -91,10 +86,9 @@ fn a_time_zone_counts_or_is_refused() {
 }
 
 #[test]
-fn the_violation_that_remains_with_one_spelling_is_blamed() {
-    let log = "client,start,end,op,key,value\nA,0,1,put,x,1.0\nB,2,3,get,x,1\nA,4,5,put,x,2\nB,6,7,get,x,1";
+fn the_violation_that_remains_without_an_unwritten_value_is_blamed() {
+    let log = "client,start,end,op,key,value\nA,0,1,put,x,1\nB,2,3,get,x,1.0\nA,4,5,put,x,2\nB,6,7,get,x,1";
     assert_verdict(log, 1, "(line 5). The read is stale.");
-    assert_verdict(log, 1, "were read as one value");
     assert!(report(log, &[])["unwritten"].is_null());
 }
 

@@ -5,6 +5,7 @@
 
 use super::call::OperationKind;
 use super::columns::CellRole;
+use super::hints::last_word;
 use super::history::{ReadingNotes, Status};
 use super::outcome::{Outcome, may_mean_no, may_mean_yes, says_failed};
 use super::overrides::Override;
@@ -20,7 +21,7 @@ struct Use {
     count: usize,
     /// The kinds of the operations whose outcome it has decided.
     kinds: BTreeSet<OperationKind>,
-    /// Whether some row has it beside the text of an error.
+    /// Whether it has decided one beside the text of an error.
     has_reason: bool,
 }
 
@@ -30,7 +31,7 @@ impl StatusUses {
         let used = self.0.entry(status.clone()).or_default();
         used.count += 1;
         used.kinds.extend(decided);
-        used.has_reason |= has_reason;
+        used.has_reason |= has_reason && decided.is_some();
     }
 
     pub(super) fn unrecognized_in_reads(&self) -> Vec<&Status> {
@@ -65,7 +66,7 @@ struct Column<'a> {
     success_count: usize,
     /// The kinds of the operations that have a word which does.
     kinds_with_word: BTreeSet<OperationKind>,
-    /// Whether it is a column of errors in which only an empty cell marks a success.
+    /// Whether it is a column of errors in which only an empty cell, `0` or `false` marks a success.
     has_only_errors: bool,
 }
 
@@ -73,7 +74,7 @@ impl<'a> Column<'a> {
     fn of(statuses: &[(&Status, &Use)], notes: &'a ReadingNotes) -> Column<'a> {
         let successes = || statuses.iter().filter(|(status, _)| status.outcome == Outcome::Succeeded);
         let has_only_errors = successes().any(|(status, _)| notes.is_in_column(status, CellRole::Error))
-            && successes().all(|(status, _)| status.is_silent());
+            && successes().all(|(status, _)| status.is_silent() || status.is_bare());
 
         let candidates = statuses.iter().filter(|(status, _)| status.outcome <= Outcome::Unrecognized);
         let words = candidates.clone().filter(|(status, _)| !status.is_silent() && !has_only_errors);
@@ -101,7 +102,10 @@ impl<'a> Column<'a> {
         if *outcome == Outcome::Failed && kind != OperationKind::Read && may_be_exception {
             return vec![meaning(is_result.then_some(kind), Outcome::AmbiguousError)];
         }
-        if !outcome.is_unknown() {
+        // A flag such as `unknown: true` says by its name that no answer came.
+        let is_unknown_flag =
+            status.is_bare() && status.column.as_deref().is_some_and(|name| !may_mean_no(&last_word(name)));
+        if !outcome.is_unknown() || is_unknown_flag {
             return Vec::new();
         }
 
