@@ -309,7 +309,7 @@ fn an_ambiguous_log_has_no_verdict_until_an_option_explains_it() {
         ),
         ("answer\nA,0,1,put,x,1,\nA,2,3,get,x,,1", "`answer`", ["--column", "answer=read"], 0),
         ("state\nA,0,1,put,x,1,timeout\nA,2,3,get,x,,ok", "`state`", ["--column", "state=status"], 0),
-        ("output\nA,0,1,put,x,1,\nA,2,3,get,x,0,1", "`output`", ["--column", "output=read"], 0),
+        ("output\nA,0,1,put,x,1,\nA,2,3,get,x,0,1", "--column output=read", ["--column", "output=read"], 0),
     ]
     .thin(3)
     {
