@@ -1,5 +1,7 @@
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -15,7 +17,14 @@ import java.util.Map;
  * Trace trace = new Trace("run.jsonl", "0", "1", "2");       // once for the whole cluster
  * </pre>
  *
- * Call it after each step, before anything else can change the node's state:
+ * If each node has its own process, give it its own file, and judge the files together. Say whether the node is restarting within a
+ * run, because the file is emptied otherwise:
+ *
+ * <pre>
+ * Trace trace = new Trace("node" + me + ".jsonl", isRestart, "0", "1", "2");
+ * </pre>
+ *
+ * Call it after each step, before the node sends its messages and before anything else can change its state:
  *
  * <pre>
  * trace.line("timeout", me, state(), null);                  // it has started an election
@@ -34,7 +43,11 @@ public final class Trace {
     private final PrintStream out;
 
     public Trace(String file, String... nodes) throws IOException {
-        this(new PrintStream(file, "UTF-8"), nodes);
+        this(file, false, nodes);
+    }
+
+    public Trace(String file, boolean restarting, String... nodes) throws IOException {
+        this(new PrintStream(new FileOutputStream(file, restarting)), nodes);
     }
 
     public Trace(PrintStream out, String... nodes) {
@@ -63,7 +76,9 @@ public final class Trace {
     }
 
     private synchronized void write(Map<String, Object> line) {
-        out.println(json(line));
+        // A single write leaves no half line if the process is killed.
+        byte[] bytes = (json(line) + "\n").getBytes(StandardCharsets.UTF_8);
+        out.write(bytes, 0, bytes.length);
         out.flush();
     }
 

@@ -6,6 +6,9 @@ package main
 //
 //	tracer := NewTracerWithConfig(file, config, 1, 2, 3) // once for the whole cluster, with every node that is ever a member
 //
+// If each member has its own process, give it its own file, and judge the files together. Open the file with os.O_APPEND if
+// the member is restarting within a run, and with os.O_TRUNC otherwise.
+//
 // After each call to the node, handle everything that is Ready and collect the messages to send. Then write a line:
 //
 //	tracer.Line("restart", nil, sent, node.Status(), storage)        // after raft.NewRawNode

@@ -7,6 +7,9 @@ package main
 //	hooks := tracer.Server("a", yourFSM, yourLogStore, yourStableStore, yourSnapshotStore)
 //	raft.NewRaft(config, hooks, hooks, hooks, hooks, transport)
 //
+// If each member has its own process, give it its own file, and judge the files together. Open the file with os.O_APPEND if
+// the member is restarting within a run, and with os.O_TRUNC otherwise.
+//
 // The hooks see what a server stores and applies. So synod checks its terms, votes, log, snapshots and commit index, but not
 // its messages. They also log each change of the members.
 //

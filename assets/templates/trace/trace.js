@@ -3,7 +3,12 @@
 //   const { Trace } = require("./trace.js");             // in an ES module, name this file trace.cjs and import it
 //   const trace = new Trace("run.jsonl", [0, 1, 2]);     // once for the whole cluster
 //
-// Call it after each step, before the next `await` or callback can change the node's state:
+// If each node has its own process, give it its own file, and judge the files together. Say whether the node is
+// restarting within a run, because the file is emptied otherwise:
+//
+//   const trace = new Trace(`node${id}.jsonl`, [0, 1, 2], { restarting: isRestart });
+//
+// Call it after each step, before the node sends its messages and before an `await` or callback can change its state:
 //
 //   trace.line("timeout", this.id, this.state());                    // it has started an election
 //   trace.line("client_request", this.id, this.state());             // it has appended a command
@@ -33,9 +38,9 @@ function toJson(_name, value) {
 
 class Trace {
   // `out` is the name of a file, or a writable stream.
-  /** @param {string | NodeJS.WritableStream} out @param {NodeId[]} nodes */
-  constructor(out, nodes) {
-    const target = typeof out === "string" ? fs.openSync(out, "w") : out;
+  /** @param {string | NodeJS.WritableStream} out @param {NodeId[]} nodes @param {{ restarting?: boolean }} options */
+  constructor(out, nodes, { restarting = false } = {}) {
+    const target = typeof out === "string" ? fs.openSync(out, restarting ? "a" : "w") : out;
     // A file is written synchronously, so that a crash loses no lines.
     /** @type {(text: string) => unknown} */
     this.writeText = typeof target === "number" ? (text) => fs.appendFileSync(target, text) : (text) => target.write(text);
@@ -47,7 +52,9 @@ class Trace {
    * @param {object | null} message @param {object[]} sent
    */
   line(kind, node, state, message = null, sent = []) {
-    this.write({ time: Date.now(), kind, node, message, sent, states: { [node]: state } });
+    // Whole milliseconds are too coarse to put the lines of several processes in order.
+    const time = Number(Temporal.Now.instant().epochNanoseconds / 1000n) / 1000;
+    this.write({ time, kind, node, message, sent, states: { [node]: state } });
   }
 
   // Records a step that no message, timer or client caused.

@@ -2,7 +2,12 @@
 
     trace = Trace("run.jsonl", nodes=[0, 1, 2])    # once for the whole cluster
 
-Call it after each step, before anything else can change the node's state:
+If each node has its own process, give it its own file, and judge the files together. Say whether the node is restarting within a
+run, because the file is emptied otherwise:
+
+    trace = Trace(f"node{me}.jsonl", nodes=[0, 1, 2], restarting=is_restart)
+
+Call it after each step, before the node sends its messages and before anything else can change its state:
 
     trace("timeout", self.me, self.state())                          # it has started an election
     trace("client_request", self.me, self.state())                   # it has appended a command
@@ -26,9 +31,10 @@ from typing import Any, TextIO
 
 
 class Trace:
-    def __init__(self, file: str | TextIO, nodes: list[Any]) -> None:
+    def __init__(self, file: str | TextIO, nodes: list[Any], restarting: bool = False) -> None:
         self.lock = threading.Lock()
-        self.file = open(file, "w", encoding="utf-8") if isinstance(file, str) else file  # noqa: SIM115 (open until the end)
+        mode = "a" if restarting else "w"
+        self.file = open(file, mode, encoding="utf-8") if isinstance(file, str) else file  # noqa: SIM115 (open until the end)
         self.write({"schema": "consensus-trace/1", "protocol": "raft", "nodes": nodes})
 
     def __call__(

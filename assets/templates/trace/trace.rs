@@ -4,7 +4,14 @@
 //! let trace = Trace::new(File::create("run.jsonl")?, &["0", "1", "2"]);   // once for the whole cluster
 //! ```
 //!
-//! Call it after each step, before anything else can change the node's state:
+//! If each node has its own process, give it its own file, and judge the files together. Say whether the node is restarting within a
+//! run, because the file is emptied otherwise:
+//!
+//! ```text
+//! let trace = Trace::open(format!("node{name}.jsonl"), &["0", "1", "2"], is_restart)?;
+//! ```
+//!
+//! Call it after each step, before the node sends its messages and before anything else can change its state:
 //!
 //! ```text
 //! trace.line("timeout", &self.name, self.state(), None, &[]);                  // it has started an election
@@ -19,12 +26,25 @@
 //! append_entries_response), from, to, term and the fields of Figure 2.
 
 use serde_json::{Value, json};
-use std::io::Write;
+use std::fs::File;
+use std::io::{self, Write};
+use std::path::Path;
 use std::sync::Mutex;
 use std::time::{SystemTime, UNIX_EPOCH};
 
 pub struct Trace<W: Write> {
     out: Mutex<W>,
+}
+
+impl Trace<File> {
+    pub fn open(path: impl AsRef<Path>, nodes: &[&str], is_restarting: bool) -> io::Result<Trace<File>> {
+        let file = if is_restarting {
+            File::options().append(true).create(true).open(path)?
+        } else {
+            File::create(path)?
+        };
+        Ok(Trace::new(file, nodes))
+    }
 }
 
 impl<W: Write> Trace<W> {
@@ -49,6 +69,7 @@ impl<W: Write> Trace<W> {
 
     fn write(&self, line: &Value) {
         let mut out = self.out.lock().expect("no thread panics while it writes a line");
-        writeln!(out, "{line}").expect("the trace can be written");
+        // A single write leaves no half line if the process is killed.
+        out.write_all(format!("{line}\n").as_bytes()).expect("the trace can be written");
     }
 }

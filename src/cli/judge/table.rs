@@ -83,7 +83,8 @@ pub(super) fn print(grades: &Grades, typed: &[String], catalog: &MessageCatalog)
     if rows.iter().all(|row| row.verdict == VerdictKind::Unchecked)
         && let Some(first) = rows.first()
     {
-        let values = [("test", first.test.clone().into()), ("why", first.explanation.clone().into())];
+        let test = if first.test.is_empty() { &first.student } else { &first.test };
+        let values = [("test", test.clone().into()), ("why", first.explanation.clone().into())];
         out.line(catalog.fill("judge.none-read", &values));
     }
     out.close()
@@ -132,6 +133,10 @@ fn grid(rows: &[StudentVerdict], catalog: &MessageCatalog) -> Vec<Vec<String>> {
     let mut tests: Vec<&str> = rows.iter().map(|row| row.test.as_str()).collect();
     tests.sort_unstable();
     tests.dedup();
+    // A student who has handed in nothing needs no column beside those of the others.
+    if tests.len() > 1 {
+        tests.retain(|test| !test.is_empty());
+    }
 
     let mut students: BTreeMap<&str, Vec<String>> = BTreeMap::new();
     // Of `t1.log` and `t1.jsonl`, the worse one gets the cell.
@@ -139,8 +144,9 @@ fn grid(rows: &[StudentVerdict], catalog: &MessageCatalog) -> Vec<Vec<String>> {
     rows.sort_by_key(|row| (row.severity, row.verdict));
     for row in rows {
         let cells = students.entry(&row.student).or_insert_with(|| vec!["–".into(); tests.len()]);
-        if let Ok(index) = tests.binary_search(&row.test.as_str()) {
-            cells[index] = row.cell(catalog);
+        match tests.binary_search(&row.test.as_str()) {
+            Ok(index) => cells[index] = row.cell(catalog),
+            Err(_) => cells.fill(row.cell(catalog)),
         }
     }
 

@@ -1,4 +1,4 @@
-//! The kinds of objects in a trace: six types of messages, steps, states and log entries.
+//! The kinds of objects in a trace: six types of messages, steps, states, log entries and snapshots.
 //!
 //! The parser keeps a record of the fields that it has seen in each kind, under the kind's index in [`PARTS`].
 //!
@@ -24,7 +24,7 @@ const fn message(name: &'static str, required_fields: &'static [&'static str]) -
 }
 
 /// All kinds of objects. The constants below name their indexes.
-pub(super) const PARTS: [TraceObjectKind; 9] = [
+pub(super) const PARTS: [TraceObjectKind; 10] = [
     message("request_vote", &["term", "last_log_index", "last_log_term"]),
     message("request_vote_response", &["term", "vote_granted"]),
     message("append_entries", &["term", "prev_log_index", "prev_log_term", "entries", "leader_commit"]),
@@ -38,6 +38,7 @@ pub(super) const PARTS: [TraceObjectKind; 9] = [
         required_fields: &["role", "current_term", "voted_for", "log", "commit_index"],
     },
     TraceObjectKind { name: "entry", known_fields: TraceEntry::NAMES, required_fields: &["term", "command"] },
+    TraceObjectKind { name: "snapshot", known_fields: TraceEntry::NAMES, required_fields: &[] },
 ];
 
 /// The number of message types, which come first in [`PARTS`].
@@ -47,3 +48,4 @@ pub(super) const MESSAGE_TYPES: usize = 6;
 pub(super) const STEP: usize = 6;
 pub(super) const STATE: usize = 7;
 pub(super) const ENTRY: usize = 8;
+pub(super) const SNAPSHOT: usize = 9;

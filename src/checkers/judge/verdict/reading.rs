@@ -9,7 +9,7 @@ use super::{JudgeError, JudgeOptions, Judgement, Purpose, VerdictKind, index_of_
 use crate::checkers::judge::clock_alignment::ClockAlignment;
 use crate::checkers::judge::file::LineOrder;
 use crate::checkers::judge::input::TraceFiles;
-use crate::conformance::AssumedOrder;
+use crate::conformance::{AssumedOrder, Guess};
 
 /// The runs of one reading. Several files always hold a single run.
 pub(super) type Judged = Result<Vec<Judgement>, JudgeError>;
@@ -56,7 +56,26 @@ pub(super) fn choose(mut input: TraceFiles, options: &JudgeOptions) -> Judged {
     {
         run.assumed_order = Some(change);
     }
+
+    if let [run] = &mut runs[..] {
+        note_reliance_on_clocks(run, &mut input, options);
+    }
     Ok(runs)
+}
+
+/// Notes a guess if a run would get a milder verdict with the lines of different nodes in another order.
+fn note_reliance_on_clocks(run: &mut Judgement, input: &mut TraceFiles, options: &JudgeOptions) {
+    let Some((step, _)) = run.opening_step() else { return };
+    if !run.recording.infers_indexes_across_files() {
+        return;
+    }
+
+    let options = JudgeOptions { distrusts_clocks: true, ..options.clone() };
+    let in_any_order = with_best_placement(input, &options).unwrap_or_default();
+    if in_any_order.first().is_some_and(|other| other.verdict() < run.verdict()) {
+        let location = run.recording.steps()[step as usize - 1].location;
+        run.recording_mut().guesses.insert(Guess::Clocks, location);
+    }
 }
 
 /// Where the reading of a run departs from what the trace says about the order of a node's lines.

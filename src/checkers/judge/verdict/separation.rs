@@ -9,6 +9,7 @@ use crate::catalog::Setup;
 use crate::checkers::judge::doubts::{Assumption, Doubt};
 use crate::checkers::judge::file::NamedPath;
 use crate::checkers::judge::input::TraceFiles;
+use crate::conformance::Guess;
 use crate::model::NodeSet;
 use std::sync::Arc;
 
@@ -26,7 +27,7 @@ pub(super) fn choose(files: &[NamedPath], options: &JudgeOptions) -> Judged {
     let starts = later_starts(&input, files.len());
     let Some(&second_start) = starts.first() else { return joined };
 
-    if options.accepts(Assumption::OneRun) {
+    if options.accepts(&Assumption::Guess(Guess::OneRun)) {
         // The lab opens one of the separate runs.
         joined.iter_mut().flatten().for_each(|run| run.has_same_order_as_lab = false);
         return joined;
@@ -35,7 +36,7 @@ pub(super) fn choose(files: &[NamedPath], options: &JudgeOptions) -> Judged {
 
     let has_failure = |runs: &[Judgement]| runs.iter().any(|run| run.verdict().is_failure());
     let fails_either_way = has_failure(&runs) && joined.as_deref().ok().is_none_or(has_failure);
-    if !fails_either_way && !options.accepts(Assumption::SeparateRuns) {
+    if !fails_either_way && !options.accepts(&Assumption::SeparateRuns) {
         let doubt = Doubt::SeparateRuns { file: files[second_start].name.clone() };
         runs.iter_mut().for_each(|run| run.doubts.push(doubt.clone()));
     }
