@@ -289,7 +289,7 @@ fn invalid_lines_are_reported() {
         ),
         (vec![HEADER.into(), line(), "{\"node\"]".into(), line()], 2, "run:3: Cannot parse this line"),
         (vec![HEADER.into(), line(), line()[..30].into()], 0, "run:3: The line is truncated"),
-        (vec![HEADER.into(), line(), line()[..30].into(), line()], 0, "run:3: The line is truncated."),
+        (vec![HEADER.into(), line(), line()[..30].into(), line()], 3, "run:3: This line may be a step"),
         (vec![HEADER.into(), "starting …".into(), line()], 0, "run:2: Skipped 1 line without a JSON object"),
         (vec![HEADER.into(), "{1 2 true}".into(), line()], 0, "run:2: Skipped 1 line without a JSON object"),
         (vec![HEADER.into(), format!("2024/01/01 10:00:00 {}", line())], 0, "in 1 step,"),
@@ -343,7 +343,7 @@ fn names_are_understood_or_reported() {
         ("\"append_entries\"", "\"AppEnt\"", "of the unknown type `AppEnt` were not checked"),
         ("\"timeout\"", "\"tick\"", "Unknown step kind `tick`"),
         ("\"election\"", "\"alarm\"", "Unknown timer `alarm`"),
-        ("\"sent\"", "\"out\"", "Ignored unknown field: out"),
+        ("\"sent\"", "\"out\"", "does not read the field out"),
         ("\"from\"", "\"sender\"", "The message has no sender. Add a `from` field."),
     ] {
         let done = reworded(&[(old, new)]);

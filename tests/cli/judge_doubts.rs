@@ -15,7 +15,7 @@ const SHRINKS_AT_ONCE: &str =
     "cluster raft nodes=5 option=joint=on\ntimeout n1\nsettle\nmembers n1,n2,n3\nsettle\n";
 
 /// A run in which this node wins the first election with b's vote.
-fn election(leader: &str, term: u64) -> Trace {
+pub fn election(leader: &str, term: u64) -> Trace {
     Trace::new(THREE).campaign(leader, term, &["b"]).lead(&vote("b", leader, term)).clone()
 }
 
@@ -24,11 +24,11 @@ fn may_lack_line() -> Trace {
     Trace::new(THREE).campaign("a", 1, &["b"]).campaign("a", 2, &["c"]).lead(&vote("b", "a", 1)).clone()
 }
 
-fn forgets_vote(mut trace: Trace) -> Trace {
+pub fn forgets_vote(mut trace: Trace) -> Trace {
     trace.line("b", json!({"kind": "restart"}), &follower(1, None)).clone()
 }
 
-fn lines_of(nodes: &[&str], mut trace: Trace) -> Trace {
+pub fn lines_of(nodes: &[&str], mut trace: Trace) -> Trace {
     trace.lines.retain(|line| line["node"].as_str().is_none_or(|node| nodes.contains(&node)));
     trace
 }
@@ -42,7 +42,7 @@ fn only_restarts() -> Trace {
 }
 
 /// A place with these traces. Each has a later time than the one before it.
-fn place_with(files: &[(&str, Trace)]) -> Place {
+pub fn place_with(files: &[(&str, Trace)]) -> Place {
     let place = Place::new();
     for (second, (name, trace)) in (1_800_000_000_u64..).zip(files) {
         let mut trace = trace.clone();
@@ -55,7 +55,7 @@ fn place_with(files: &[(&str, Trace)]) -> Place {
     place
 }
 
-fn place_with_export(script: &str) -> Place {
+pub fn place_with_export(script: &str) -> Place {
     let place = Place::new();
     place.play(script, &["--quiet", "--trace", "run.jsonl"]).good();
     place
@@ -68,7 +68,7 @@ fn json_of(output: &ProcessOutput) -> Value {
 /// Checks that `synod judge` with these arguments is undecided in both languages, and that the command at the end of
 /// the report adds these options and exits with this status. Returns the English report.
 #[track_caller]
-fn assert_confirmed(place: &Place, arguments: &[&str], options: &str, status: i32) -> String {
+pub fn assert_confirmed(place: &Place, arguments: &[&str], options: &str, status: i32) -> String {
     let arguments = [&["judge"], arguments].concat();
     let [english, _] = ["en", "zh"].map(|language| {
         let output = run(&place.path("state"), &place.path(""), language, &arguments, "");

@@ -53,7 +53,7 @@ fn bytes_that_are_not_utf8_are_refused_in_a_step_and_harmless_in_other_output() 
     );
 
     let skipped: [&[u8]; 5] = [
-        b"{\"kind\": \"crash\", \"node\": \"a\", \"remark\": \"caf\xe9 stops\"}",
+        b"{\"kind\": \"crash\", \"node\": \"a\", \"msg\": \"caf\xe9 stops\"}",
         b"caf\xe9 started",
         b"{\"level\": \"info\", \"text\": \"caf\xe9 started\"}",
         b"caf\xe9 {\"kind\": \"crash\", \"node\": \"a\"}",

@@ -20,6 +20,7 @@
 // entry has term, index and command. A message has type (request_vote, request_vote_response, append_entries or
 // append_entries_response), from, to, term and the fields of Figure 2. `node trace.js` prints an example.
 
+/// <reference lib="esnext.temporal" />
 "use strict";
 
 const fs = require("fs");
