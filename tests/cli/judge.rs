@@ -344,7 +344,7 @@ fn names_are_understood_or_reported() {
         ("\"timeout\"", "\"tick\"", "Unknown step kind `tick`"),
         ("\"election\"", "\"alarm\"", "Unknown timer `alarm`"),
         ("\"sent\"", "\"out\"", "does not read the field out"),
-        ("\"from\"", "\"sender\"", "The message has no sender. Add a `from` field."),
+        ("\"from\"", "\"host\"", "The message has no sender. Add a `from` field."),
     ] {
         let done = reworded(&[(old, new)]);
         assert!((done.out.clone() + &done.err).contains(message), "{message}: {}{}", done.out, done.err);
