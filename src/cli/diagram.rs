@@ -24,8 +24,6 @@ pub fn diagram(arguments: &DiagramArguments, ascii: bool, catalog: &MessageCatal
     if arguments.phases && format == Format::Mermaid {
         return Err(Diagnostic::from_key("sequence.no-mermaid-phases").into());
     }
-    let content = if format == Format::Mermaid { OutputKind::Mermaid } else { OutputKind::Picture };
-    let output = open_output(script.as_deref(), arguments.output.as_deref(), content)?;
     if !arguments.cluster.servers.is_empty() {
         external_server::kill_on_signal(HandledSignals::None);
         external_server::enable_stderr_forwarding();
@@ -59,6 +57,12 @@ pub fn diagram(arguments: &DiagramArguments, ascii: bool, catalog: &MessageCatal
     };
     external_server::check_responds(session.setup().program.as_ref(), catalog)?;
 
+    let content = match format {
+        Format::Text => OutputKind::Text(&text),
+        Format::Svg => OutputKind::Svg,
+        Format::Mermaid => OutputKind::Mermaid,
+    };
+    let output = open_output(script.as_deref(), arguments.output.as_deref(), content)?;
     let text = if output.is_some() { content.with_checksum_comment(&text) } else { text };
 
     // JavaScript measures a string in UTF-16 units.

@@ -6,10 +6,6 @@ use crate::storage::files;
 use siphasher::sip::SipHasher24;
 use std::path::Path;
 
-/// The files that a picture or a page replaces, so that its command can be repeated.
-const PICTURE_EXTENSIONS: [&str; 4] = ["svg", "mmd", "html", "txt"];
-/// How much of an existing file is read to tell what it is.
-const SEARCHED_BYTES: u64 = 1024 * 1024;
 /// The line in the head of every page.
 const PAGE_MARK: &str = "<meta name=\"generator\" content=\"synod\">";
 /// What precedes the command on an answer key. No other page has it.
@@ -18,7 +14,9 @@ const KEY_MARK: &str = "<p class=\"dim\"><code>synod practice --sheet ";
 /// What an option writes.
 #[derive(Clone, Copy)]
 pub enum OutputKind<'a> {
-    Picture,
+    /// Plain text, which has no place for a mark.
+    Text(&'a str),
+    Svg,
     /// Any HTML but an answer key.
     Page,
     Mermaid,
@@ -31,18 +29,17 @@ pub enum OutputKind<'a> {
 }
 
 impl OutputKind<'_> {
-    /// Ends a script or a Mermaid diagram with a comment that lets the same kind of output replace it. The comment has a
-    /// checksum, so that it no longer counts once the user has edited the file.
+    /// Ends a text with a comment that lets the same kind of output replace it. The comment has a checksum, so that it
+    /// no longer counts once the user has edited the file.
     pub fn with_checksum_comment(self, text: &str) -> String {
-        let comment = match self {
-            OutputKind::Mermaid => "%%",
-            OutputKind::Script => "#",
-            OutputKind::Picture | OutputKind::Page | OutputKind::Trace | OutputKind::AnswerKey { .. } => {
-                return text.into();
-            }
+        let (start, end) = match self {
+            OutputKind::Mermaid => ("%%", ""),
+            OutputKind::Script => ("#", ""),
+            OutputKind::Svg | OutputKind::Page | OutputKind::AnswerKey { .. } => ("<!--", " -->"),
+            OutputKind::Text(_) | OutputKind::Trace => return text.into(),
         };
         let checksum = SipHasher24::new().hash(text.as_bytes()) as u32;
-        format!("{text}{comment} synod {checksum:08x}\n")
+        format!("{text}{start} synod {checksum:08x}{end}\n")
     }
 
     fn has_marked(self, text: &str) -> bool {
@@ -50,21 +47,22 @@ impl OutputKind<'_> {
         text.strip_suffix(last_line).is_some_and(|body| self.with_checksum_comment(body) == text)
     }
 
-    /// Whether this output may replace a file that begins with the text `old`.
-    fn may_replace(self, file: &Path, old: &str) -> bool {
+    /// Whether this output may replace a file with the text `old`.
+    fn may_replace(self, old: &str) -> bool {
         // A key may be the only record of the seed of an exam that has been printed.
         let is_key = old.contains(KEY_MARK);
-        let extension = file.extension().unwrap_or_default();
-        let is_picture =
-            !is_key && PICTURE_EXTENSIONS.iter().any(|known| extension.eq_ignore_ascii_case(known));
+        // The pages of versions up to 0.18 have no checksum.
+        let is_unedited = || !old.contains("<!-- synod ") || self.has_marked(old);
 
         match self {
-            OutputKind::Picture => is_picture,
-            OutputKind::Page => is_picture || (!is_key && is_own_page(old)),
-            OutputKind::Mermaid => is_picture || self.has_marked(old),
-            OutputKind::Script => self.has_marked(old),
+            OutputKind::Text(new) => old == new,
+            OutputKind::Svg => self.has_marked(old) && !is_own_page(old),
+            OutputKind::Mermaid | OutputKind::Script => self.has_marked(old),
+            OutputKind::Page => is_own_page(old) && !is_key && is_unedited(),
             OutputKind::Trace => is_own_trace(old),
-            OutputKind::AnswerKey { fingerprint } => is_key && old.contains(&format!(" {fingerprint}</p>")),
+            OutputKind::AnswerKey { fingerprint } => {
+                is_key && old.contains(&format!(" {fingerprint}</p>")) && is_unedited()
+            }
         }
     }
 }
@@ -90,12 +88,16 @@ pub fn check_overwrite(file: &Path, content: OutputKind<'_>) -> Result<(), Diagn
     } else {
         file.into()
     };
-    let old = files::read_prefix(&target, SEARCHED_BYTES)?;
+    let old = files::read_prefix(&target, files::MAX_BYTES)?;
     let old = String::from_utf8_lossy(&old);
-    if content.may_replace(&target, &old) {
+    if content.may_replace(&old) {
         return Ok(());
     }
 
-    let key = if old.contains(KEY_MARK) { "error.overwrites-key" } else { "error.overwrites" };
+    let key = match content {
+        _ if old.contains(KEY_MARK) => "error.overwrites-key",
+        OutputKind::Text(_) => "kept.overwrites-text",
+        _ => "error.overwrites",
+    };
     Err(Diagnostic::from_key(key).with("file", target.display().to_string()))
 }

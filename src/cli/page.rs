@@ -63,7 +63,8 @@ fn write_page(
     let mut renderer = DiagramRenderer::new(theme);
     if arguments.revise {
         let output = open_output(None, arguments.output.as_deref(), OutputKind::Page)?;
-        return report::write_or_print(output, &revise::revision_page(&renderer, catalog.language));
+        let page = revise::revision_page(&renderer, catalog.language);
+        return report::write_or_print(output, &OutputKind::Page.with_checksum_comment(&page));
     }
 
     let sources = expand_groups(&arguments.files)?;
@@ -87,7 +88,8 @@ fn write_page(
         }
         sheets.push(sheet);
     }
-    report::write_or_print(output, &render_file(&sheets, &renderer, catalog.language, arguments.handout))
+    let page = render_file(&sheets, &renderer, catalog.language, arguments.handout);
+    report::write_or_print(output, &OutputKind::Page.with_checksum_comment(&page))
 }
 
 /// Replaces each folder or chapter with the lessons in it.

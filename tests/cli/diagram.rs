@@ -201,7 +201,8 @@ fn the_extension_chooses_the_format_and_the_script_is_never_overwritten() {
     for (file, format) in ["a.txt", "a.svg", "a.mmd"].into_iter().zip(FORMATS) {
         assert_eq!(write(file), Some(0));
         let written = std::fs::read_to_string(folder.path().join(file)).unwrap();
-        let (without_mark, _) = written.split_once("%% synod ").unwrap_or((&written, ""));
+        let mark = written.find("%% synod ").or_else(|| written.find("<!-- synod "));
+        let without_mark = &written[..mark.unwrap_or(written.len())];
         assert_eq!(without_mark, diagram(ADOPTS, &["--format", format]));
     }
     assert_eq!(write("run.synod"), Some(2));

@@ -9,7 +9,8 @@ use std::collections::BTreeSet;
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum Kind {
     Trace,
-    Picture,
+    Text,
+    Svg,
     Page,
     Mermaid,
     Key,
@@ -17,9 +18,10 @@ enum Kind {
 }
 
 /// Every option that writes a file, at the end of a command line that is quick and does write it.
-const OUTPUTS: [(&str, Kind); 7] = [
+const OUTPUTS: [(&str, Kind); 8] = [
     ("play in.synod --trace", Kind::Trace),
-    ("diagram in.synod --format text --output", Kind::Picture),
+    ("diagram in.synod --format text --output", Kind::Text),
+    ("diagram in.synod --format svg --output", Kind::Svg),
     ("diagram in.synod --format mermaid --output", Kind::Mermaid),
     ("page in.synod --output", Kind::Page),
     ("practice --sheet 1 electable --seed 1 --key key.html --output", Kind::Page),
@@ -87,9 +89,9 @@ fn every_option_that_takes_a_path_is_tested_here() {
 }
 
 #[test]
-fn a_file_of_any_other_name_is_refused() {
+fn the_users_file_is_refused_whatever_its_name() {
     for (line, _) in OUTPUTS.thin(3) {
-        for file in ["README.md", "run.synod", "run.jsonl", "Makefile"] {
+        for file in ["history.txt", "a.svg", "a.html", "a.mmd", "run.jsonl", "Makefile"] {
             assert!(!replaces(line, file, WORK), "{line} {file}");
         }
     }
@@ -100,15 +102,28 @@ fn a_file_of_any_other_name_is_refused() {
 }
 
 #[test]
-#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn an_empty_file_is_replaced_and_a_picture_or_a_page_replaces_a_file_with_such_a_name() {
-    for (line, kind) in OUTPUTS {
+fn an_empty_file_is_replaced() {
+    for (line, _) in OUTPUTS.thin(3) {
         assert!(replaces(line, "empty.py", ""), "{line}");
-        for file in ["a.svg", "a.mmd", "a.HTML", "a.txt"] {
-            let is_picture_or_page = matches!(kind, Kind::Picture | Kind::Page | Kind::Mermaid);
-            assert_eq!(replaces(line, file, WORK), is_picture_or_page, "{line} {file}");
-        }
     }
+}
+
+#[test]
+fn another_text_is_refused_with_the_way_to_replace_it() {
+    let place = with_script();
+    let line = "diagram in.synod --output";
+    write_to(&place, line, "run.txt", "en").good();
+    write_to(&place, line, "run.txt", "en").good();
+    for language in ["en", "zh"] {
+        let refusal = write_to(&place, "diagram in.synod --phases --output", "run.txt", language).refused();
+        assert!(refusal.contains("`>`"), "{refusal}");
+    }
+}
+
+#[test]
+fn a_page_of_version_0_18_is_replaced_although_it_has_no_checksum() {
+    let page = "<!DOCTYPE html>\n<meta name=\"generator\" content=\"synod\">\n";
+    assert!(replaces("page in.synod --output", "old.html", page));
 }
 
 #[test]
@@ -117,7 +132,7 @@ fn marked_output_is_replaced_only_by_its_own_kind() {
     for (earlier_line, earlier) in OUTPUTS {
         let contents = output_of(earlier_line);
         for (line, kind) in OUTPUTS {
-            let is_safe = kind == earlier && kind != Kind::Picture;
+            let is_safe = kind == earlier;
             assert_eq!(replaces(line, "old", &contents), is_safe, "{earlier_line}, then {line}");
         }
     }
@@ -134,11 +149,11 @@ fn a_page_of_any_name_can_be_written_again() {
 }
 
 #[test]
-fn a_script_or_a_diagram_that_the_user_has_edited_is_kept() {
-    for (line, _) in OUTPUTS.iter().filter(|(_, kind)| matches!(kind, Kind::Script | Kind::Mermaid)).thin(2) {
+fn output_that_the_user_has_edited_is_kept() {
+    for (line, _) in OUTPUTS.iter().filter(|(_, kind)| *kind != Kind::Trace).thin(3) {
         let contents = output_of(line);
         let edits =
-            [format!("{WORK}\n{contents}"), contents.replacen("n1", "n2", 1), format!("{contents}{WORK}\n")];
+            [format!("{WORK}\n{contents}"), contents.replacen("n1", "n1 ", 1), format!("{contents}{WORK}\n")];
         for edited in edits {
             assert!(!replaces(line, "notes", &edited), "{edited}");
         }

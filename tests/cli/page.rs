@@ -128,7 +128,9 @@ fn all_answers_are_a_page_to_revise_from() {
 #[test]
 fn a_page_is_written_completely_or_not_at_all() {
     let place = Place::new();
-    place.write("kept.html", "old");
+    place.write("s", ELECTION);
+    place.synod(&["page", "s", "-o", "kept.html"]).good();
+    let old = place.read("kept.html");
     for (script, why) in [
         (format!("{ELECTION}expect leaders == []\n"), "s:8:1"),
         (format!("{ELECTION}run 100000s\n"), "A page can show at most 5000 events."),
@@ -139,7 +141,7 @@ fn a_page_is_written_completely_or_not_at_all() {
         place.write("s", script);
         let done = place.synod(&["page", "s", "-o", "kept.html"]);
         assert!(done.code != Some(0) && done.err.contains(why), "{done:?}");
-        assert_eq!((place.read("kept.html").as_str(), place.names().len()), ("old", 2));
+        assert_eq!((place.read("kept.html").as_str(), place.names().len()), (old.as_str(), 2));
     }
     let done = place.synod(&["page", "s", "-o", "s"]);
     assert!(done.code == Some(2) && place.read("s") == "crash n1\n", "{done:?}");

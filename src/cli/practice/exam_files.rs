@@ -29,10 +29,11 @@ pub fn write(
     let sheet = Sheet::new(exam, catalog.language)?;
     let key_file =
         open_output(None, key_path.as_deref(), OutputKind::AnswerKey { fingerprint: &sheet.fingerprint })?;
+    let page = |part| OutputKind::Page.with_checksum_comment(&sheet.page(part));
     if let Some(key_file) = key_file {
-        report::replace_file(key_file, sheet.page(ExamPart::AnswerKey))?;
+        report::replace_file(key_file, page(ExamPart::AnswerKey))?;
     }
-    let status = report::write_or_print(exam_file, &sheet.page(ExamPart::Questions))?;
+    let status = report::write_or_print(exam_file, &page(ExamPart::Questions))?;
 
     if arguments.seed.is_none() {
         report::print_notice(

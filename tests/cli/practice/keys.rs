@@ -53,7 +53,7 @@ fn only_a_given_seed_replaces_a_key() {
         assert!(refusal.contains(key_file) && refusal.contains("--seed"), "{refusal}");
         assert!(files() == first);
 
-        place.write("e.html", "old");
+        place.write("e.html", "");
         assert_eq!(exam(&place, &[options, &["--seed", seed_on(&first.1)]].concat()).code, Some(0));
         assert!(files() == first);
     }
