@@ -22,6 +22,21 @@ FILL = """(() => {
     } catch {}
   }
 })()"""
+# Takes all the room with different runs, and with a longer comment in the last.
+FILL_WITH_RUNS = """((text) => {
+  let name = "";
+  try {
+    for (let seed = 100; ; seed++) {
+      localStorage.setItem(`synod/lab-${seed}.synod`, text.replace("seed=0", `seed=${seed}`));
+      name = `synod/lab-${seed}.synod`;
+    }
+  } catch {}
+  for (let size = 1 << 17; size; size >>= 1) {
+    try {
+      localStorage[name] += "#".repeat(size);
+    } catch {}
+  }
+})"""
 MAKE_ROOM = "localStorage.removeItem(`other-${1 << 22}`)"
 
 
@@ -41,7 +56,8 @@ def store(reader: Reader, items: dict[str, str], seed: int = 0) -> None:
 
 
 def fill(reader: Reader) -> None:
-    reader.browser.run(FILL)
+    """Leaves no room at all, not even the reserve for progress."""
+    reader.browser.run(f"localStorage.removeItem('synod-reserve'), {FILL}")
 
 
 def banner(reader: Reader) -> str:
@@ -235,15 +251,16 @@ def two_tabs_without_room(reader: Reader) -> None:
 
 
 def making_room(reader: Reader) -> None:
-    """Copies go first, then the oldest runs: for progress at once, for a run if the user agrees. None goes for a setting, or for
-    what would still not fit."""
+    """Copies go first, and the oldest runs only if the user agrees. None goes for a setting, or for what would still not fit."""
     oldest, older, _, continued, newest = names = [f"synod/lab-{number}.synod" for number in range(1, 6)]
     old = {name: f"cluster raft seed={seed} format=5\n" + "crash n1\nrestart n1\n" * 20 for name, seed in zip(names, [0, 1, 2, 2, 3])}
     old[continued] += "crash n2\n"
     reader.open(size=LAPTOP)
-    store(reader, old)
+    make_run(reader, 0)
+    go_home(reader)
+    store(reader, old | dict(reader.browser.run("Object.entries(localStorage).filter(([name]) => name === 'synod-reserve')")))
     reader.reload()
-    fill(reader)
+    reader.browser.run(FILL)
 
     reader.browser.press("F")
     reader.reads("new settings last only")
@@ -254,7 +271,7 @@ def making_room(reader: Reader) -> None:
     [own] = runs(reader).keys() - old.keys()
     assert runs(reader).keys() == {oldest, older, continued, newest, own}
 
-    fill(reader)
+    reader.browser.run(FILL)
     kept = runs(reader)
     with second_tab(reader):
         make_run(reader, 5)
@@ -266,8 +283,12 @@ def making_room(reader: Reader) -> None:
     assert runs(reader).keys() == {older, continued, newest, own, other}
 
     fill(reader)
+    kept = runs(reader)
     go_to(reader, "one-server")
-    reader.reads("deleted your oldest runs")
+    until(lambda: "progress" in banner(reader), "no banner")
+    assert runs(reader) == kept and PROGRESS not in stored(reader)
+    reader.click("[Delete the oldest runs]")
+    assert not banner(reader)
     assert runs(reader).keys() == {continued, newest, own, other} and PROGRESS in stored(reader)
 
     kept = runs(reader)
@@ -278,6 +299,29 @@ def making_room(reader: Reader) -> None:
     go_home(reader)
     reader.browser.run(MAKE_ROOM)
     reader.reload()
+
+
+def room_for_progress(reader: Reader) -> None:
+    """Runs fill the storage, until the banner asks. The progress of two tabs still fits, and no run is deleted."""
+    long_run = "cluster raft seed=0 format=5\n" + "# A long comment.\n" * 5000
+    reader.open(size=LAPTOP)
+    make_run(reader, 1)
+    reader.browser.run(f"{FILL_WITH_RUNS}({json.dumps(long_run)})")
+    reader.reload()
+    make_run(reader, 2)
+    reader.reads("your run is not saved")
+    names = "Object.keys(localStorage).filter((name) => /^synod\\/.*synod$/.test(name))"
+    kept = set(reader.browser.run(names))
+
+    go_to(reader, "one-server")
+    finish(reader)
+    with second_tab(reader, "#quorum"):
+        finish(reader)
+        assert not banner(reader), banner(reader)
+    assert kept <= set(reader.browser.run(names)), "a run was deleted"
+    assert "progress" not in banner(reader), banner(reader)
+    progress = reader.browser.run(f"localStorage['{PROGRESS}']")
+    assert is_finished("one-server", progress) and is_finished("quorum", progress), progress
 
 
 def watching(reader: Reader) -> None:
@@ -356,6 +400,6 @@ def no_room_for_a_lesson(reader: Reader) -> None:
 
 
 TESTS: list[Callable[[Reader], None]] = [
-    playing_run, order_of_runs, released_storage, two_tabs, two_tabs_without_room, making_room, watching, damaged_progress,
-    reload_in_a_task, several_exports, no_room_for_a_lesson,
+    playing_run, order_of_runs, released_storage, two_tabs, two_tabs_without_room, making_room, room_for_progress, watching,
+    damaged_progress, reload_in_a_task, several_exports, no_room_for_a_lesson,
 ]

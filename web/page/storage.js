@@ -3,6 +3,9 @@
 //
 // The program works on files in memory. What it changes stays *unsaved* until the storage has taken it. What another tab has
 // stored is always passed to the program before the same name is written, so that the program can merge the two.
+//
+// A run is stored only beside a *reserve*, which progress takes when it needs the room. Nothing else is deleted unasked, except
+// for copies of continued runs.
 
 /** Files in this folder are saved in the browser. Other files are downloaded. */
 const STORAGE_PREFIX = "synod/";
@@ -10,6 +13,8 @@ const STORAGE_PREFIX = "synod/";
 const TIME_PREFIX = "synod-written/";
 /** The key with which free room is measured. */
 const PROBE = "synod-probe";
+/** The key of the reserve, and its text, which is longer than the progress of the whole course. */
+const RESERVE = "synod-reserve", RESERVE_TEXT = " ".repeat(200_000);
 
 /** Each file as this tab last saw it in the storage. @type {Map<string, string>} */
 const seenFiles = new Map();
@@ -80,7 +85,7 @@ function receive(names) {
 
 /**
  * Takes in what other tabs have changed of these files, and stores the program's changes.
- * @param {() => string[]} names @param {boolean} mayDeleteRuns Whether the user lets a run take the room of others.
+ * @param {() => string[]} names @param {boolean} mayDeleteRuns Whether the user has agreed to that.
  */
 function synchronize(names = () => [], mayDeleteRuns = false) {
   collectChanges();
@@ -98,9 +103,9 @@ function synchronize(names = () => [], mayDeleteRuns = false) {
 }
 
 /** Returns whether there was room. @param {string} key @param {string} text */
-function trySet(key, text) {
+function trySet(key, text, storage = localStorage) {
   try {
-    localStorage.setItem(key, text);
+    storage.setItem(key, text);
     return true;
   } catch (error) {
     if (error instanceof DOMException && error.name === "QuotaExceededError") return false;
@@ -111,9 +116,14 @@ function trySet(key, text) {
 /** Stores a file, and a run's time. Returns whether there was room. @param {string} name @param {string} text */
 function storeFile(name, text) {
   const time = String(latestTime = Math.max(Date.now(), latestTime + 1));
+  if (isRun(name) && !(RESERVE in localStorage) && !trySet(RESERVE, RESERVE_TEXT)) return false;
   // The first time reserves the room for all later ones.
   if (isRun(name) && !timeOf(name) && !trySet(TIME_PREFIX + name, time)) return false;
-  if (!trySet(name, text)) return false;
+  if (!trySet(name, text)) {
+    if (!isProgress(name) || !(RESERVE in localStorage)) return false;
+    localStorage.removeItem(RESERVE);
+    return storeFile(name, text);
+  }
   if (isRun(name)) trySet(TIME_PREFIX + name, time);
   seenFiles.set(name, text);
   return true;
@@ -142,8 +152,8 @@ function leastNeededRuns(name) {
 
 /** Whether a file would fit if these runs were deleted. @param {string} name @param {string} text @param {StoredRun[]} runs */
 function fitsInPlaceOf(name, text, runs) {
-  const timeSize = isRun(name) ? sizeOf(TIME_PREFIX + name, String(latestTime)) : 0;
-  const needed = sizeOf(name, text) + timeSize - sizeOf(name) - sizeOf(TIME_PREFIX + name);
+  const besideRun = isRun(name) ? sizeOf(TIME_PREFIX + name, String(latestTime)) + sizeOf(RESERVE, RESERVE_TEXT) : 0;
+  const needed = sizeOf(name, text) + besideRun - sizeOf(name) - sizeOf(TIME_PREFIX + name) - sizeOf(RESERVE);
   const missing = runs.reduce((rest, run) => rest - sizeOf(run.name) - sizeOf(TIME_PREFIX + run.name), needed);
   const fits = runs.length > 0 && (missing <= 0 || trySet(PROBE, " ".repeat(missing)));
   localStorage.removeItem(PROBE);
@@ -151,28 +161,28 @@ function fitsInPlaceOf(name, text, runs) {
 }
 
 /**
- * Deletes as few runs as it takes to store progress or a run, and none if it would still not fit. Unless the user has agreed, a
- * run takes only the room of copies. Returns whether the file is stored.
+ * Deletes as few runs as it takes to store progress or a run, and none if it would still not fit. Unless the user has agreed,
+ * it deletes only copies. Returns whether the file is stored.
  * @param {string} name @param {string} text @param {boolean} mayDeleteRuns
  */
 function storeInPlaceOfRuns(name, text, mayDeleteRuns) {
   if (!isRun(name) && !isProgress(name)) return false;
-  const runs = leastNeededRuns(name).filter((run) => run.is_copy || mayDeleteRuns || isProgress(name));
+  const runs = leastNeededRuns(name).filter((run) => run.is_copy || mayDeleteRuns);
 
   return fitsInPlaceOf(name, text, runs) && runs.some((run) => {
     removeFile(run.name);
     const isWritten = storeFile(name, text);
     receive([run.name]);
-    if (!mayDeleteRuns) showWarning(run.is_copy ? "deleted-copies" : "deleted-runs", true);
+    if (!mayDeleteRuns) showWarning("deleted-copies", true);
     return isWritten;
   });
 }
 
 /** The ids of the banner's texts about a file that the storage has refused. @param {string} name */
 function problemsOf(name) {
-  if (isProgress(name)) return ["unsaved-progress"];
-  if (!isRun(name)) return [name.endsWith("settings.toml") ? "unsaved-settings" : "unsaved-lesson"];
-  return fitsInPlaceOf(name, unsaved.get(name) ?? "", leastNeededRuns(name)) ? ["unsaved-run", "offer-room"] : ["unsaved-run"];
+  if (!isRun(name) && !isProgress(name)) return [name.endsWith("settings.toml") ? "unsaved-settings" : "unsaved-lesson"];
+  const problem = isRun(name) ? "unsaved-run" : "unsaved-progress";
+  return fitsInPlaceOf(name, unsaved.get(name) ?? "", leastNeededRuns(name)) ? [problem, "offer-room"] : [problem];
 }
 
 /** Says what the storage cannot take, and goes on without it. @param {() => void} use */
@@ -206,10 +216,10 @@ function listenToStorage() {
   byId("close-banner").onclick = () => byId("banner").querySelectorAll("section").forEach(({ id }) => showWarning(id, false));
 
   addEventListener("storage", ({ key }) => {
-    // Any change may have made room, except for a probe. Two tabs would answer each other's probes without end.
+    // Any change may have made room, except for a probe or the reserve, which two tabs would answer without end.
     if (key === null) act("storage", () => synchronize(namesByAge));
     else if (key.startsWith(STORAGE_PREFIX)) act("storage", () => synchronize(() => [key]));
-    else if (key !== PROBE && unsaved.size) act("storage", synchronize);
+    else if (key !== PROBE && key !== RESERVE && unsaved.size) act("storage", synchronize);
   });
   // A page that the browser has kept for Back has missed those events.
   addEventListener("pageshow", ({ persisted }) => persisted && act("storage", () => synchronize(namesByAge)));
