@@ -57,6 +57,10 @@ pub(crate) fn of_timer_bug(bug: &InjectedBug) -> Option<&'static Situation> {
     OF_TIMER_BUGS.iter().find(|situation| situation.name == bug.name)
 }
 
+pub(crate) fn named(name: &str) -> Option<&'static Situation> {
+    all().chain(&WITH_SEPARATE_ROLES).chain(&OF_TIMER_BUGS).find(|situation| situation.name == name)
+}
+
 pub(crate) fn all() -> impl Iterator<Item = &'static Situation> {
     SITUATIONS.iter()
 }

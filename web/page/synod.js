@@ -46,8 +46,8 @@
  * @typedef {{ language: string, colors: [string, number][], panel: Panel | null, toolbar: Toolbar | null }} Frame
  */
 
-/** The key of the program's `reload_note` in the storage of this tab. */
-const RELOAD_NOTE = "synod-reload";
+/** The keys of the program's `reload_note` in the storage of this tab: for a reload, and before the id of a history entry. */
+const RELOAD_NOTE = "synod-reload", ENTRY_NOTE = "synod-entry/";
 /** How long a change without input waits to be saved, in milliseconds. With `URL_INTERVAL`, it stays below a second. */
 const SAVE_DELAY = 500;
 const NAMED = ["Backspace", "Enter", "ArrowLeft", "ArrowRight", "ArrowUp", "ArrowDown", "Home", "End", "PageUp", "PageDown",
@@ -176,42 +176,43 @@ function save() {
   if (hasStopped) return;
   pollRequests(false);
   // A run plays on in a hidden tab, which the browser may discard at any time.
-  if (document.hidden) writeReloadNote([location.hash]);
+  if (document.hidden) writeNotes(ENTRY_NOTE + entryId, RELOAD_NOTE);
 }
 
 /** Saves everything now, because a hidden page may never run again. */
 function leave() {
   if (hasStopped) return;
-  const earlierHash = location.hash;
   pollRequests(false);
   if (pendingAddress) writeAddress();
-  // A browser that is leaving the page may ignore that change of the URL.
-  writeReloadNote([earlierHash, location.hash]);
+  writeNotes(ENTRY_NOTE + entryId, RELOAD_NOTE);
 }
 
-/** @param {string[]} hashes The ends of the URL that the tab's history may have for this screen. */
-function writeReloadNote(hashes) {
+/** Notes the screen under these keys. The notes of the oldest history entries make room. @param {string[]} keys */
+function writeNotes(...keys) {
   program.reload_note(!storageProblems.has("unsaved-progress"));
-  const noted = JSON.stringify({ hashes, note: returned() });
-  dropReloadNote();
-  withTabStorage(() => sessionStorage.setItem(RELOAD_NOTE, noted));
+  const noted = JSON.stringify({ note: returned() });
+  withTabStorage(() => {
+    for (const key of keys) {
+      sessionStorage.removeItem(key);
+      const oldest = Object.keys(sessionStorage).filter((other) => other.startsWith(ENTRY_NOTE)).sort();
+      while (!trySet(key, noted, sessionStorage) && oldest.length) sessionStorage.removeItem(oldest.shift() ?? "");
+    }
+  });
 }
 
-/** Returns to the screen that this tab had, unless a link or another entry of its history has led here. Returns whether it has. */
-function restoreAfterReload() {
-  const [navigation] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType("navigation"));
-  /** @type {{ hashes?: string[], note?: string } | null} */
-  const noted = withTabStorage(() => JSON.parse(sessionStorage.getItem(RELOAD_NOTE) ?? "null"));
-  dropReloadNote();
+/** Returns to the screen that is noted under a key, and returns whether it has. @param {string} key */
+function restoreNote(key) {
+  /** @type {string | undefined} */
+  const note = withTabStorage(() => JSON.parse(sessionStorage.getItem(key) ?? "{}").note);
+  dropNotes();
 
-  const isSameEntry = navigation?.type === "reload" || (navigation?.type === "back_forward" && noted?.hashes?.includes(location.hash));
-  const note = isSameEntry && noted?.note;
   let isRestored = false;
   if (note) act("restore", () => (give(note), isRestored = Boolean(program.restore())));
   return isRestored;
 }
 
-const dropReloadNote = () => withTabStorage(() => sessionStorage.removeItem(RELOAD_NOTE));
+/** Deletes the notes of the screen, which would be out of date after the next key. */
+const dropNotes = () => withTabStorage(() => [RELOAD_NOTE, ENTRY_NOTE + entryId].forEach((key) => sessionStorage.removeItem(key)));
 
 /** A browser that blocks this storage also blocks the other, about which the page warns. @template T @param {() => T} use */
 function withTabStorage(use) {
@@ -342,8 +343,13 @@ async function begin() {
   listen();
   listenToStorage();
   addEventListener("pagehide", leave);
-  document.addEventListener("visibilitychange", () => (document.hidden ? leave() : dropReloadNote()));
-  if (!restoreAfterReload()) follow();
+  document.addEventListener("visibilitychange", () => (document.hidden ? leave() : dropNotes()));
+  // Two entries may have the same URL, and then there is no `hashchange`.
+  addEventListener("popstate", ({ state }) => state?.id && follow());
+
+  const [navigation] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType("navigation"));
+  enterEntry();
+  openEntry(navigation?.type === "reload" ? RELOAD_NOTE : ENTRY_NOTE + entryId);
 }
 
 begin().catch((error) => stopProgram("failed", panic || String(error)));

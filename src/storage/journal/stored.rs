@@ -3,7 +3,7 @@
 //! A run that is resumed and continued gets a new journal, which begins with the text of the old one. The old one is then
 //! a *continued copy*, unless the newer journal replaces its run without marking that place, as older releases did.
 
-use super::{has_command, newest_first, read_commands};
+use super::{has_command, is_side, newest_first, read_commands};
 use crate::catalog;
 use crate::model::{MAX_NODES, Profile};
 use crate::sim::parse::{Grammar, parse, parse_cluster};
@@ -66,8 +66,10 @@ impl StoredJournal {
         let grammars: Vec<Grammar> =
             self.protocols().into_iter().map(|profile| Grammar::new(profile, MAX_NODES)).collect();
 
+        // A side journal cannot be resumed in the place of this one.
+        let substitutes = newer_journals.iter().filter(|newer| is_side(&self.path) || !is_side(&newer.path));
         // The oldest of them has the fewest further commands to parse.
-        let mut continuations = newer_journals.iter().rev().filter_map(|newer| newer.commands_after(self));
+        let mut continuations = substitutes.rev().filter_map(|newer| newer.commands_after(self));
         let is_continued = continuations.any(|rest| !rest.lines().any(|line| replaces_run(line, &grammars)));
         if is_continued { Standing::Continued } else { Standing::Unique }
     }

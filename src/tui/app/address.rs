@@ -44,7 +44,7 @@ const SCREENS: [&str; 3] = [FACT_CHECK_PAGE, STATEMENTS_SECTION, MODEL_ANSWERS_S
 /// The maximum script length. Longer runs can be saved as files.
 const MAX_BYTES: usize = 8_000;
 /// A run with this many events never fits into an address.
-const MAX_EVENTS: usize = 800;
+const MAX_EVENTS: u64 = 800;
 
 /// The address of the current screen.
 pub fn current_address(state: &State) -> String {
@@ -118,22 +118,26 @@ pub fn update_shown_address(state: &mut State, shown: Option<&str>) -> String {
     address
 }
 
-/// The address of a lab holds the script of the run on the screen, if that is short enough. Others may read it, so it
-/// has none of the lab's other runs.
+/// The address of a lab holds the script of [the branch on the screen](crate::tui::lab::run::link), if that is short
+/// enough. Others may read it, so it has nothing else.
 fn of_lab(lab: &Lab) -> String {
-    if lab.run.session().setup().recording.is_some() {
+    let session = lab.run.session();
+    if session.setup().recording.is_some() {
         return TRACE.into();
     }
+    let end = lab.run.taken_back.link_end(session);
     // Exporting a long run would be slow.
-    if lab.run.session().history().len() >= MAX_EVENTS {
+    if session.history().depth(end) >= MAX_EVENTS {
         return LAST_LAB.into();
     }
-    let script = lab.run.session().script_of_current_run();
-    let captions = lab.run.phases.captions.as_ref().map_or_default(|captions| captions.to_comments());
+    let script = session.script_of_path(end);
+    let captions = lab.run.phases.captions.as_ref();
+    let captions = captions.map_or_default(|captions| captions.to_comments_on(&session.history().path(end)));
 
     // A link without captions is better than none.
     let fitting = [format!("{script}{captions}"), script].into_iter().find(|text| text.len() <= MAX_BYTES);
-    let suffix = if lab.run.is_nonempty() && !lab.run.is_worth_resuming() { WATCHED } else { "" };
+    let is_watched = lab.run.is_nonempty() && lab.run.own_run() != Some(session.run_name());
+    let suffix = if is_watched { WATCHED } else { "" };
     fitting.map_or(LAST_LAB.into(), |text| format!("{LAB_PREFIX}{}{suffix}", text.trim_end()))
 }
 
@@ -199,7 +203,7 @@ fn open_linked_run(state: &mut State, script: &str) -> Result<(), Diagnostic> {
         return Err(if may_be_cut_off() { cut_off } else { error });
     }
     let Some(lab) = state.screens.lab_mut() else { return Ok(()) };
-    lab.run.is_default_run |= script.ends_with(WATCHED);
+    lab.run.brought_run.take_if(|_| script.ends_with(WATCHED));
     if matches!(lab.notice, Some(Notice::CommandFailed(CommandError::Invalid(_)))) && may_be_cut_off() {
         lab.refuse(cut_off);
     }
@@ -229,7 +233,7 @@ fn open_round(state: &mut State, protocol: &str) {
 pub(crate) fn close_all_screens(state: &mut State) {
     state.screens.close_help();
     state.paused_lesson = None;
-    let lab = state.screens.close_lab();
+    let lab = lab_host::close_lab(state);
     if state.screens.lesson().is_some() {
         lab_host::return_run_to_lesson(state, lab);
         leave_lesson(state);

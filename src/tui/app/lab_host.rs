@@ -6,14 +6,14 @@ use super::{LoopRequest, State};
 use crate::i18n::Language;
 use crate::tui::action::{FormChoice, LabCommand, LinkChoice, UiCommand};
 use crate::tui::home::navigation::leave_lab;
-use crate::tui::lab::Notice;
 use crate::tui::lab::outcome::{ClosedByEsc, LabOutcome};
 use crate::tui::lab::overlay::Overlay;
 use crate::tui::lab::panes::Pane;
 use crate::tui::lab::update::Surroundings;
+use crate::tui::lab::{Lab, Notice};
 use crate::tui::lesson;
 
-pub(crate) use open::{continue_run, open_with_journal};
+pub(crate) use open::{bug_menu_protocols, continue_run, open_with_journal};
 pub use open::{open, open_session, open_with_bug_menu, open_with_prompt, resume};
 pub use task::open_from_lesson;
 pub(crate) use task::{poll_goal_hint, return_run_to_lesson, update_mission};
@@ -94,9 +94,18 @@ pub fn close(state: &mut State) {
     }
 }
 
+/// Closes the lab. One that can be resumed is left at the user's own run.
+pub(super) fn close_lab(state: &mut State) -> Option<Box<Lab>> {
+    let mut lab = state.screens.close_lab()?;
+    if state.is_home() {
+        lab.return_to_own_run();
+    }
+    Some(lab)
+}
+
 /// Returns to the screen below the lab. During the learner's turn, the lesson gets its run back.
 fn leave(state: &mut State) {
-    let lab = state.screens.close_lab();
+    let lab = close_lab(state);
     if matches!(state.screens.top(), Screen::Practice(_) | Screen::Tradeoffs(_)) {
         return;
     }

@@ -1,14 +1,18 @@
-//! What a tab of the web page notes about its screen, so that a reload returns to it.
+//! What a tab of the web page notes about its screen, so that a reload, Back or Forward returns to it.
 //!
 //! The URL lags behind and holds only what may be shared, and the stored files have what any tab wrote last. So the note
 //! alone says what opens.
 
+use super::screens::Screen;
 use super::{State, address, lab_host, notify, own_lesson};
 use crate::model::Diagnostic;
 use crate::storage::journal::{Journal, JournalContents};
 use crate::teaching::lesson::runner::Bookmark;
 use crate::tui::lab::Lab;
+use crate::tui::lab::demo::saved::SavedPurpose;
+use crate::tui::lab::mode::Mode;
 use crate::tui::lab::run::captions::Captions;
+use crate::tui::lab::run::link::TakenBack;
 use crate::tui::lesson::{self, LessonScreen};
 use crate::tui::practice::Practice;
 use serde::{Deserialize, Serialize};
@@ -19,6 +23,8 @@ pub struct SavedTabState {
     /// Opens whatever `work` does not.
     address: String,
     work: Option<OpenWork>,
+    /// The demo or the comparison that the last page of the lesson has opened.
+    lab_after_lesson: Option<OpenLab>,
 }
 
 /// What an [address] cannot tell.
@@ -49,7 +55,14 @@ struct OpenLab {
     journal: JournalContents,
     /// As [`Captions::to_comments`] writes them.
     captions: String,
-    is_worth_resuming: bool,
+    /// The name of the run to resume.
+    own_run: Option<String>,
+    #[serde(default)]
+    is_opened_for_bug_demos: bool,
+    #[serde(default)]
+    purpose: SavedPurpose,
+    #[serde(default)]
+    taken_back: TakenBack,
 }
 
 impl SavedTabState {
@@ -59,15 +72,27 @@ impl SavedTabState {
             Some(OpenWork::Lesson(OpenLesson::of(state, screen)))
         } else if let Some(practice) = state.screens.practice() {
             (is_stored && has_unfinished_round(practice)).then_some(OpenWork::Round)
+        } else if state.screens.tradeoffs().is_some() {
+            None
         } else {
             state.screens.lab().and_then(OpenLab::of).map(OpenWork::Lab)
         };
-        SavedTabState { address: address::current_address(state), work }
+
+        let lab_after_lesson = state.screens.lab().filter(|lab| matches!(lab.run.mode, Mode::AfterLesson));
+        let lab_after_lesson = lab_after_lesson.and_then(OpenLab::of);
+        SavedTabState { address: address::current_address(state), work, lab_after_lesson }
     }
 
     /// Opens the screen again.
     pub fn restore(self, state: &mut State) {
+        // The lab that was left last needs no replay, and can still undo its keys.
+        let is_noted = |lab: &Lab| matches!(&self.work, Some(OpenWork::Lab(noted)) if noted.is_of(lab));
+        let left_lab = state.previous_lab.take_if(|lab| is_noted(lab));
         address::close_all_screens(state);
+        if let Some(lab) = left_lab {
+            return state.screens.open(Screen::Lab(lab));
+        }
+
         match self.work {
             Some(OpenWork::Lesson(lesson)) => {
                 if let Err(error) = lesson.restore(state) {
@@ -85,6 +110,12 @@ impl SavedTabState {
                 notify(state, "browser.round-ended".into());
             }
             None => address::open(state, &self.address),
+        }
+
+        if self.lab_after_lesson.is_some_and(|lab| lab.restore(state))
+            && let Some(lab) = state.screens.lab_mut()
+        {
+            lab.run.mode = Mode::AfterLesson;
         }
     }
 }
@@ -143,8 +174,15 @@ impl OpenLab {
         Some(OpenLab {
             journal: lab.run.journal.contents()?,
             captions: lab.run.phases.captions.as_ref().map_or_default(|captions| captions.to_comments()),
-            is_worth_resuming: lab.run.is_worth_resuming(),
+            own_run: lab.run.own_run(),
+            is_opened_for_bug_demos: lab.is_opened_for_bug_demos(),
+            purpose: SavedPurpose::of(lab),
+            taken_back: lab.run.taken_back.clone(),
         })
+    }
+
+    fn is_of(&self, lab: &Lab) -> bool {
+        lab.run.journal.contents().is_some_and(|contents| contents.script == self.journal.script)
     }
 
     /// Returns false if a run cannot be replayed, as that of a trace cannot without its file.
@@ -154,10 +192,15 @@ impl OpenLab {
 
         let journal = Journal::continuing(&state.settings, self.journal);
         lab_host::open_with_journal(state, session, journal, None);
-        if let Some(lab) = state.screens.lab_mut() {
-            lab.run.is_default_run = !self.is_worth_resuming;
-            lab.show_captions(captions);
+        let Some(lab) = state.screens.lab_mut() else { return false };
+        lab.run.brought_run = self.own_run;
+        lab.run.taken_back = self.taken_back;
+        if self.is_opened_for_bug_demos {
+            lab.bug_menu_protocols = lab_host::bug_menu_protocols();
         }
+        lab.keep_way_to_own_run();
+        lab.run.set_captions(captions);
+        self.purpose.restore(lab);
         true
     }
 }

@@ -7,6 +7,7 @@ use crate::catalog::Setup;
 use crate::model::Diagnostic;
 use crate::session::compare::Variation;
 use crate::session::{OtherRun, Session};
+use crate::storage::settings::Settings;
 use crate::tui::home::{DEFAULT_LAB_NODES, DEFAULT_LAB_SEED};
 
 /// The user's cluster in a new comparison of the protocols.
@@ -16,9 +17,9 @@ fn first_setup() -> Result<Setup, Diagnostic> {
 }
 
 impl Lab {
-    /// A lab with Raft beside Multi-Paxos. It has no journal, so the user's last run can still be resumed.
-    pub(crate) fn with_raft_beside_multi_paxos() -> Result<Lab, Diagnostic> {
-        let mut lab = Lab::without_journal(Session::new(first_setup()?)?);
+    /// A lab with Raft beside Multi-Paxos.
+    pub(crate) fn with_raft_beside_multi_paxos(settings: &Settings) -> Result<Lab, Diagnostic> {
+        let mut lab = Lab::with_side_journal(Session::new(first_setup()?)?, settings);
         lab.compare(Some(OtherRun::SameFaults(Variation::Protocol)));
         Ok(lab)
     }

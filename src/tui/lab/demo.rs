@@ -11,12 +11,14 @@ use crate::explain::step::Sentence;
 use crate::model::InjectedBug;
 use crate::sim::history::MomentId;
 use crate::sim::script::ScriptCommand;
+use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 use trial::BugTrial;
 
 pub mod featured;
 pub(super) mod keys;
 mod of_run;
+pub(crate) mod saved;
 pub(super) mod trial;
 mod update;
 pub(super) mod view;
@@ -52,7 +54,7 @@ pub struct BugDemo {
     pub subject: DemoSubject,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum DemoVersion {
     WithBugs,
     /// The same moves without the bugs, except for this many that are then impossible.

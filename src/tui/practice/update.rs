@@ -369,7 +369,7 @@ fn open_lab(state: &mut State) {
     debug_assert!(result.is_ok(), "the run has been there");
 
     let heading = UiText::plain("round.lab").with("node", mistake.learner_node);
-    let mut lab = Lab::without_journal(session);
+    let mut lab = Lab::with_side_journal(session, &state.settings);
     lab.selection.node = mistake.learner_node;
     lab.run.mode = Mode::Free { title: vec![heading, mistake.answer.clone()] };
     lab.notice = Some(Notice::Info(UiText::plain("round.lab-keys")));

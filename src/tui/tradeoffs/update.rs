@@ -104,7 +104,7 @@ fn open_lab_if_ready(state: &mut State) {
     let why_lost =
         screen.at_cursor().and_then(|moment| moment.run.lost_write_question(moment.lost_write()?, design));
 
-    let mut lab = Lab::without_journal(session);
+    let mut lab = Lab::with_side_journal(session, &state.settings);
     lab.run.question_about_opened_run =
         why_lost.map(|question| (question, lab.run.session().history().len()));
     lab.run.mode = Mode::FromTradeoffChart;

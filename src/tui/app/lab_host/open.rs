@@ -1,6 +1,6 @@
 //! Opens a lab with a new run or a given one, and resumes the last one.
 
-use super::perform;
+use super::{close_lab, perform};
 use crate::catalog::{self, ProtocolEntry, Setup};
 use crate::model::Diagnostic;
 use crate::session::Session;
@@ -9,6 +9,7 @@ use crate::tui::action::{LabCommand, MenuKind};
 use crate::tui::app::State;
 use crate::tui::app::screens::Screen;
 use crate::tui::home::{DEFAULT_LAB_NODES, DEFAULT_LAB_SEED, FEATURED_LABS};
+use crate::tui::lab::run::link::TakenBack;
 use crate::tui::lab::{Lab, Notice};
 
 /// The commands that bring a new cluster to its first leader.
@@ -44,15 +45,20 @@ pub fn open_with_bug_menu(state: &mut State, protocol: &str) {
     let election = opening.iter().try_for_each(|line| session.read(line, &mut |_| {}).map(drop));
 
     // `tab` leads here from the lab of the other protocol, in which the user may have worked.
-    if let Some(lab) = state.screens.close_lab().filter(|lab| lab.run.is_worth_resuming()) {
+    if let Some(lab) = close_lab(state).filter(|lab| lab.run.is_worth_resuming()) {
         state.previous_lab = Some(lab);
     }
     open_session(state, session, election.err().map(Notice::CommandFailed));
     if let Some(lab) = state.screens.lab_mut() {
-        lab.run.is_default_run = true;
-        lab.bug_menu_protocols = FEATURED_LABS.into_iter().rev().flat_map(catalog::protocol).collect();
+        lab.run.brought_run = None;
+        lab.bug_menu_protocols = bug_menu_protocols();
     }
     perform(state, LabCommand::Menu(MenuKind::FeaturedBugs));
+}
+
+/// The protocols whose rules *Break a rule* offers.
+pub(crate) fn bug_menu_protocols() -> Vec<&'static ProtocolEntry> {
+    FEATURED_LABS.into_iter().rev().flat_map(catalog::protocol).collect()
 }
 
 /// Opens the prompt of the last lab, or else of a new one, so that `:open FILE` also works on the home screen.
@@ -77,6 +83,9 @@ pub fn open_session(state: &mut State, session: Session, notice: Option<Notice>)
 /// Opens a lab with a run that was restored from a journal.
 pub(crate) fn continue_run(state: &mut State, run: ReopenedRun) {
     open_with_journal(state, run.session, run.journal, run.warning.map(Notice::Info));
+    if let Some(lab) = state.screens.lab_mut() {
+        lab.run.taken_back = TakenBack::all_ahead(lab.run.session());
+    }
 }
 
 pub(crate) fn open_with_journal(
@@ -87,7 +96,9 @@ pub(crate) fn open_with_journal(
 ) {
     let mut lab = Lab::new(session, journal);
     lab.notice = notice;
-    lab.run.is_default_run = !lab.run.is_nonempty();
+    if !lab.run.is_nonempty() {
+        lab.run.brought_run = None;
+    }
     state.screens.open(Screen::Lab(Box::new(lab)));
     restore_views(state);
 }

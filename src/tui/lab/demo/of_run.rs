@@ -52,6 +52,7 @@ impl BugDemo {
         let guarantee = violation.map(|violation| violation.guarantee);
         BugDemo::new(
             session,
+            history.cursor(),
             DemoSubject { bugs: facts.injected_bugs.clone(), violated_guarantee: guarantee, ..subject },
             DemoVersion::WithBugs,
             marked_step,
@@ -60,13 +61,13 @@ impl BugDemo {
 
     pub(super) fn new(
         session: &Session,
+        end: MomentId,
         subject: DemoSubject,
         version: DemoVersion,
         decisive_step: Option<u64>,
     ) -> BugDemo {
         let history = session.history();
-        let end = history.cursor();
-        let marked = decisive_step.and_then(|step| history.moment_at(history.branch_index(), step));
+        let marked = decisive_step.and_then(|step| history.moment_at(history.branch_of(end), step));
         BugDemo {
             run: session.run_name(),
             setup: session.setup().clone(),

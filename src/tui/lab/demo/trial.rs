@@ -18,6 +18,22 @@ pub(crate) struct BugTrial {
 }
 
 impl BugTrial {
+    pub(super) fn of(featured: FeaturedBug) -> Result<BugTrial, CommandError> {
+        let (demo, subject) = featured.run()?;
+        let history = demo.history();
+        let events = history.moments_to(history.cursor()).map(|moment| moment.event.clone());
+
+        let goal = match subject.violated_guarantee {
+            Some(guarantee) => Goal::Violation(guarantee),
+            None => Goal::NoLeaderBefore { term: lowest_term(&demo.facts()) },
+        };
+
+        // Its own seed tells the trial from the demo, which may replace it while it has no steps.
+        let mut setup = demo.setup().clone();
+        setup.config.seed = DEFAULT_LAB_SEED;
+        Ok(BugTrial { setup, goal, demo_events: events.collect() })
+    }
+
     /// What to cause, until it has happened.
     pub fn open_goal(&self, facts: &Facts) -> Option<UiText> {
         (!self.goal.is_reached(facts)).then(|| self.goal.text())
@@ -65,7 +81,8 @@ impl Lab {
     pub(super) fn tries_afresh(&self, bug: &InjectedBug) -> bool {
         let setup = self.run.session().setup();
         let is_bug_of_trial = self.run.has_played_bug_trial() && setup.injected_bugs.contains(&bug);
-        let is_own_run = is_bug_of_trial || (setup.injected_bugs.is_empty() && self.run.has_step_by_user());
+        let has_own_steps = self.run.has_step_by_user() && !self.run.is_in_bug_demo();
+        let is_own_run = is_bug_of_trial || (setup.injected_bugs.is_empty() && has_own_steps);
         self.is_opened_for_bug_demos() && !is_own_run
     }
 
@@ -79,15 +96,7 @@ impl Lab {
     }
 
     fn begin_trial(&mut self, featured: FeaturedBug) -> Result<(), CommandError> {
-        let (demo, subject) = featured.run()?;
-        let history = demo.history();
-        let events = history.moments_to(history.cursor()).map(|moment| moment.event.clone());
-
-        let goal = match subject.violated_guarantee {
-            Some(guarantee) => Goal::Violation(guarantee),
-            None => Goal::NoLeaderBefore { term: lowest_term(&demo.facts()) },
-        };
-
+        let mut trial = BugTrial::of(featured)?;
         let situation = situations::of_timer_bug(featured.bug);
         if let Some(situation) = situation {
             self.open_situation(situation);
@@ -95,14 +104,11 @@ impl Lab {
 
         self.change_run(|editor| {
             if situation.is_none() {
-                // Its own seed tells the trial from the demo, which may replace it while it has no steps.
-                let mut setup = demo.setup().clone();
-                setup.config.seed = DEFAULT_LAB_SEED;
-                editor.begin_run(setup)?;
+                editor.begin_run(trial.setup.clone())?;
             }
 
-            let setup = editor.session().setup().clone();
-            editor.set_bug_trial(BugTrial { setup, goal, demo_events: events.collect() });
+            trial.setup = editor.session().setup().clone();
+            editor.set_bug_trial(trial);
             Ok(())
         })
     }
@@ -113,7 +119,9 @@ impl Lab {
         let bugs =
             self.run.bug_demo().map_or(&self.run.session().setup().injected_bugs, |demo| &demo.subject.bugs);
         let bug = bugs.first().copied();
+        let left = self.run.step_id();
         self.undo();
+        self.run.note_undo_from(left);
 
         let has_left_bug = bug.is_some()
             && self.run.session().setup().injected_bugs.is_empty()

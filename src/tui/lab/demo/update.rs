@@ -134,7 +134,9 @@ impl Lab {
 
         setup.injected_bugs.clear();
         let version = DemoVersion::WithoutBugs { impossible_moves };
-        self.open_demo(&setup, history, |copy| BugDemo::new(copy, subject, version, marked_step))
+        self.open_demo(&setup, history, |copy| {
+            BugDemo::new(copy, copy.history().cursor(), subject, version, marked_step)
+        })
     }
 
     /// Repeats the way to a history's current step in a new run, and makes a demo of that copy. A session has room for

@@ -39,6 +39,21 @@ impl Passage {
         (from <= last && last <= steps).then_some(Passage { text, from, first, last })
     }
 
+    /// The part that lies on a path, with the numbers that its steps have in a run without other branches.
+    fn on_path(&self, path: &[MomentId]) -> Option<Passage> {
+        let step_at = |moment: MomentId| path.partition_point(|id| *id <= moment);
+        let anchor = if self.has_steps() { self.first } else { self.from };
+        let is_on_path = anchor == 0 || path.binary_search(&anchor).is_ok();
+
+        let from = step_at(self.from);
+        is_on_path.then(|| Passage {
+            text: self.text.clone(),
+            from,
+            first: from + 1,
+            last: step_at(self.last),
+        })
+    }
+
     fn has_steps(&self) -> bool {
         self.first <= self.last
     }
@@ -80,6 +95,12 @@ impl Captions {
     /// The lines that restore these captions if they follow the saved run.
     pub fn to_comments(&self) -> String {
         self.passages.iter().map(Passage::to_comment).collect()
+    }
+
+    /// Likewise, for a script that has only this path.
+    pub fn to_comments_on(&self, path: &[MomentId]) -> String {
+        let passages = self.passages.iter().filter_map(|passage| passage.on_path(path));
+        passages.map(|passage| passage.to_comment()).collect()
     }
 
     /// Takes note of a line that the session has just run.

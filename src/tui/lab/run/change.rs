@@ -39,6 +39,7 @@ impl LabRun {
         let mut change = RunChange::default();
         if let Some(reached_by) = outdated.step {
             change.step = Some(self.catch_up(reached_by));
+            self.taken_back.follow(&self.session);
         } else if outdated.overview {
             self.update_overview();
         }

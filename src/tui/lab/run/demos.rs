@@ -35,7 +35,7 @@ impl LabRun {
     }
 
     /// The demo in the current run, wherever the user is.
-    pub(super) fn demo_of_run(&self) -> Option<&BugDemo> {
+    pub(crate) fn demo_of_run(&self) -> Option<&BugDemo> {
         let demo = self.demos.opened.get(self.demos.current?)?;
         let is_in_history = self.cache.runs_started == self.session.run_generation()
             && demo.end <= self.session.history().len();

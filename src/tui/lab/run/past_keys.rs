@@ -40,8 +40,8 @@ impl LabRun {
             return situation.learner_joins_at;
         }
         match self.undo_stack.undo_points.first() {
-            None if self.is_default_run => self.session.history().cursor(),
-            Some(first) if self.is_default_run && first.position.is_in_run_of(&self.session) => {
+            None if self.brought_run.is_none() => self.session.history().cursor(),
+            Some(first) if self.brought_run.is_none() && first.position.is_in_run_of(&self.session) => {
                 first.position.moment
             }
             _ => 0,

@@ -14,8 +14,6 @@ impl Lab {
         let mut facts = Vec::new();
         if self.run.journal.is_behind() {
             facts.push(UiText::plain("kept.not-saved"));
-        } else if self.run.has_unrecorded_steps() {
-            facts.push(UiText::plain("kept.unrecorded"));
         }
 
         // The main fact is who leads, which a comparison says in its titles.

@@ -7,6 +7,7 @@ pub mod fact_check;
 pub mod home;
 mod node_names;
 mod practice;
+mod shared_runs;
 mod text_layout;
 mod themes;
 pub mod touch;

@@ -124,14 +124,6 @@ fn assert_replace_with_first_step(new_runs: &[&str]) {
 }
 
 #[test]
-fn a_lab_says_that_it_does_not_record_a_lessons_run() {
-    let mut state = after("@raft-replicate tab", Language::En);
-    assert_shows(&mut state, "This run is not recorded");
-    play(&mut state, "k");
-    assert_shows(&mut state, "not recorded (:save)");
-}
-
-#[test]
 fn a_win_in_the_lab_is_stored_when_it_is_shown() {
     let mut program = Program::with_own_run();
     play(&mut program.state, "@paxos-crash/two-names tab `:deliver n1>n2 propose` enter");

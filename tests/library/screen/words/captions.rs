@@ -1,11 +1,13 @@
 //! The comments of a script as captions in the lab.
 
 use crate::common::tier::Thin;
+use crate::screen::app::browser::home;
 use crate::screen::driver::press;
 use crate::screen::harness::{App, home_lab, lab, screen_prose};
 use synod::i18n::Language;
 use synod::sim::script::LocatedText;
 use synod::tui::action::{LabCommand, UiCommand};
+use synod::tui::app::reload::SavedTabState;
 use synod::tui::app::{address, update};
 
 const DUEL: &str = include_str!("../../../../examples/scripts/duel.synod");
@@ -88,11 +90,25 @@ fn an_experiment_has_no_caption_and_rewinding_returns_to_the_script() {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn a_reload_keeps_the_captions() {
     let mut app = open(BRANCHES);
-    let link = address::current_address(&app);
+    let folder = tempfile::tempdir().unwrap();
+    let mut tab = App(home(&folder));
+    address::open(&mut tab, &format!("lab={BRANCHES}"));
+    let mut reloaded = home_lab("raft", "");
+    SavedTabState::of(&tab, true).restore(&mut reloaded);
+    assert_eq!(lecture(&mut reloaded, BRANCHES, "→"), lecture(&mut app, BRANCHES, "→"));
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn a_link_has_the_captions_of_its_branch() {
+    let link = address::current_address(&open(BRANCHES));
     let mut reloaded = home_lab("raft", "");
     address::open(&mut reloaded, &link);
     assert_eq!(address::current_address(&reloaded), link);
-    assert_eq!(lecture(&mut reloaded, BRANCHES, "→"), lecture(&mut app, BRANCHES, "→"));
+    assert_eq!(
+        lecture(&mut reloaded, BRANCHES, "→"),
+        ["Title.", "First.", "Other future.", "Conclusion.", "Moral."]
+    );
 
     address::open(&mut reloaded, "lab=cluster raft\n# caption=[0,1,99,\"Beyond the run.\"]");
     assert!(!address::current_address(&reloaded).contains("Beyond"));
