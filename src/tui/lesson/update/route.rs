@@ -56,7 +56,7 @@ fn open_page(state: &mut State, page: &'static str) {
     state.home.open_section(page);
 }
 
-/// Plays the stored demo of the bug that breaks the lesson's rule. It has no journal, so the learner's last run stays.
+/// Plays the stored demo of the bug that breaks the lesson's rule.
 pub(super) fn break_rule(state: &mut State) {
     let Some(screen) = state.screens.lesson() else { return };
     let Some(bug) = screen.rule_bug() else { return };
@@ -65,7 +65,7 @@ pub(super) fn break_rule(state: &mut State) {
     let protocol = catalog::protocol(screen.runner.lesson().setup.profile().name);
     match protocol.map(Setup::new).and_then(Session::new) {
         Ok(session) => {
-            let mut lab = Lab::without_journal(session);
+            let mut lab = Lab::with_side_journal(session, &state.settings);
             lab.run.mode = Mode::AfterLesson;
             lab.keeping_resumable_run(|lab| lab.play_bug_demo(bug));
             state.screens.open(Screen::Lab(Box::new(lab)));
@@ -76,7 +76,7 @@ pub(super) fn break_rule(state: &mut State) {
 
 /// Opens Raft beside Multi-Paxos over the lesson.
 pub(super) fn compare_protocols(state: &mut State) {
-    match Lab::with_raft_beside_multi_paxos() {
+    match Lab::with_raft_beside_multi_paxos(&state.settings) {
         Ok(mut lab) => {
             lab.run.mode = Mode::AfterLesson;
             state.screens.open(Screen::Lab(Box::new(lab)));

@@ -1,7 +1,7 @@
 //! The keys that every screen shares: moving in a list, the way back, the help, text fields and unbound keys.
 
 mod common_keys;
-mod contexts;
+pub mod contexts;
 pub mod help_pages;
 mod labels;
 mod looking_around;
