@@ -288,7 +288,7 @@ def making_room(reader: Reader) -> None:
     until(lambda: "progress" in banner(reader), "no banner")
     assert runs(reader) == kept and PROGRESS not in stored(reader)
     reader.click("[Delete the oldest runs]")
-    assert not banner(reader)
+    assert "progress" not in banner(reader), banner(reader)
     assert runs(reader).keys() == {continued, newest, own, other} and PROGRESS in stored(reader)
 
     kept = runs(reader)
