@@ -2,12 +2,13 @@
 
 use super::{list, play, start, write_journals};
 use crate::screen::driver::press_without_frames;
-use crate::screen::harness::{App, lab};
+use crate::screen::harness::{App, WIDE, lab, screen};
 use crate::screen::keys::contexts;
 use std::time::Duration;
 use synod::storage::journal;
 use synod::storage::journal::stored::{Standing, least_needed_first};
 use synod::tui::app::{address, lab_host};
+use synod::tui::practice::Phase;
 
 /// The keys that lead to a screen, and the key that opens its lab.
 const OPENERS: [(&str, &str); 6] = [
@@ -15,13 +16,14 @@ const OPENERS: [(&str, &str); 6] = [
     ("@quorum pgdn*99", "b"),
     ("@paxos-stable-leader pgdn*99", "v"),
     ("@wait-or-not → ←", "enter"),
-    ("@practice=paxos", "tab"),
+    ("@practice=raft", "tab"),
     ("@article 1 enter", "enter"),
 ];
 
 fn finish_work(app: &mut App) {
-    while app.screens.lab().is_none() && app.time_to_next_tick() == Some(Duration::ZERO) {
-        app.tick(Duration::ZERO);
+    let is_busy = |app: &App| app.screens.practice().is_some() || app.screens.tradeoffs().is_some();
+    while is_busy(app) && app.screens.lab().is_none() && app.time_to_next_tick().is_some() {
+        app.tick(Duration::from_secs(1));
     }
 }
 
@@ -34,8 +36,10 @@ fn open_lab(app: &mut App, (way, key): (&str, &str)) {
 
     // Only a wrong answer has a run.
     for _ in 0..20 {
-        if app.screens.practice().is_some() {
-            contexts::play(app, "1");
+        finish_work(app);
+        if let Some(practice) = app.screens.practice().filter(|it| matches!(it.phase, Phase::Asking)) {
+            let is_first_right = practice.current_question().correct_index() == 0;
+            contexts::play(app, if is_first_right { "2" } else { "1" });
         }
         finish_work(app);
         contexts::play(app, key);
@@ -45,7 +49,7 @@ fn open_lab(app: &mut App, (way, key): (&str, &str)) {
         }
         contexts::play(app, "space");
     }
-    panic!("{way} {key} opens no lab");
+    panic!("{way} {key} opens no lab:\n{}", screen(app, WIDE));
 }
 
 fn check_opener(opener: (&str, &str)) {
