@@ -203,7 +203,7 @@ fn check_featured_bugs(count: usize, moves: &[&str]) {
         (0..bug_count).map(move |index| (protocol, index))
     });
     for ((protocol, index), language) in
-        sample(bugs.take(count), 4).into_iter().zip([Language::En, Language::Zh].into_iter().cycle())
+        sample(bugs.take(count), 4).zip([Language::En, Language::Zh].into_iter().cycle())
     {
         let begin = |app: &mut App| {
             lab_host::open_with_bug_menu(app, protocol);
