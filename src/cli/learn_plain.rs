@@ -168,9 +168,8 @@ impl PlainLesson {
     }
 
     fn save_progress(&mut self) {
-        if let Some(warning) =
-            self.store.save_lesson(&self.runner.lesson().record_name(), self.runner.progress_record())
-        {
+        let changes = self.runner.take_changes();
+        if let Some(warning) = self.store.save_lesson(&self.runner.lesson().record_name(), changes) {
             self.print_message(&warning);
         }
     }

@@ -105,7 +105,7 @@ impl PlainLesson {
                 return Ok(flow);
             }
 
-            if let Some(warning) = self.store.save_standalone_task(&card.id, &self.runner.progress_record()) {
+            if let Some(warning) = self.store.save_standalone_task(&card.id, self.runner.take_changes()) {
                 self.print_message(&warning);
             }
         }

@@ -15,6 +15,7 @@ use crate::teaching::lesson::groups;
 use crate::teaching::lesson::markup;
 use crate::teaching::lesson::{Lesson, Runner, course, library};
 use crate::teaching::progress::record::{LessonRecord, Progress, lesson_id};
+use crate::teaching::progress::status::LessonStatus;
 use crate::util::text::{distinct, escape_controls};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -153,7 +154,7 @@ impl AssignedLesson {
         let guesses = questions.iter().filter(is_guess).cloned().collect();
         let missions =
             distinct(records.clone().flat_map(|record| record.solved_missions().map(String::from)));
-        let exercises = distinct(records.flat_map(|record| record.solved_exercises().map(String::from)));
+        let exercises = distinct(records.flat_map(|record| record.exercises.iter().cloned()));
         AssignedLesson {
             id: name.into(),
             lesson: None,
@@ -188,9 +189,14 @@ impl AssignedLesson {
             record.retain_tasks(|task| task == mission);
             record.task.take_if(|task| task != mission);
             record.known_from_test = false;
-            record.finished = record.solved_count() > 0;
+            record.finished = record.has_won(mission);
         }
         Some(record)
+    }
+
+    /// Whether a placement test has let a student skip the lesson.
+    pub fn is_known(&self, progress: &Progress) -> bool {
+        self.lone_mission.is_none() && progress.status(&self.record_name()) == LessonStatus::Known
     }
 
     /// The number of scored questions that were added too late for the student with this record.

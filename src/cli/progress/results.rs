@@ -90,8 +90,7 @@ impl LessonResult {
         let answered = record.answers.keys().filter(|task| !lesson.is_unscored_guess(task));
         let questions = BTreeSet::from_iter(lesson.scored_questions().chain(answered));
         let missions = BTreeSet::from_iter(lesson.missions.iter().chain(&solved_missions));
-        let exercises = lesson.exercises.iter().map(String::as_str);
-        let exercises = BTreeSet::from_iter(exercises.chain(record.solved_exercises()));
+        let exercises = BTreeSet::from_iter(lesson.exercises.iter().chain(&record.exercises));
 
         let counts = Counts {
             lessons_finished: record.finished.into(),
@@ -103,13 +102,14 @@ impl LessonResult {
             questions_added_later,
             missions_solved: solved_missions.len(),
             missions: missions.len(),
-            exercises_solved: record.solved_exercises().count(),
+            exercises_solved: record.exercises.len(),
             exercises: exercises.len(),
             hints: record.hints.values().copied().fold(0, usize::saturating_add),
         };
 
         // A mission that is opened alone stores no position, so that the student's place in the course stays as it is.
         let status = match LessonStatus::of_record(Some(&record)) {
+            LessonStatus::New if lesson.is_known(progress) => LessonStatus::Known,
             LessonStatus::New if record.has_hint_or_reached_goal() => LessonStatus::Begun,
             status => status,
         };

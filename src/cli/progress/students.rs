@@ -38,7 +38,7 @@ impl Student {
         student
     }
 
-    /// Adds the contents of a later file.
+    /// Adds the contents of another file.
     fn add(&mut self, contents: Result<Progress, Diagnostic>) {
         match contents {
             Ok(progress) => self.progress.get_or_insert_default().merge(progress),
@@ -102,14 +102,14 @@ fn student(entry: &Path) -> Option<Student> {
     Some(Student::of_file(learner_name(&file), file, progress))
 }
 
-/// The student who has handed in this directory. The earliest file with an answer to a question has the first one.
+/// The student who has handed in this directory. The report names their main file.
 fn student_of_directory(folder: &Path) -> Student {
     let name = escape_controls(&folder.file_name().unwrap_or_default().to_string_lossy()).into_owned();
     let mut files = progress_files_under(folder);
     files.sort_by_cached_key(|file| {
         let is_main = lowercase_name(file) == FILE;
         let is_at_top = is_main && file.parent() == Some(folder);
-        (!is_at_top, !is_main, natural_key(file))
+        (!is_at_top, !is_main, file.clone())
     });
 
     let Some((first, later)) = files.split_first() else {
@@ -122,21 +122,6 @@ fn student_of_directory(folder: &Path) -> Student {
         student.add(read(file));
     }
     student
-}
-
-/// A key that sorts `week9` before `Week10`.
-fn natural_key(path: &Path) -> String {
-    let text = path.to_string_lossy().to_lowercase();
-    let chars: Vec<char> = text.chars().collect();
-    let parts =
-        chars.chunk_by(|one, next| one.is_ascii_digit() && next.is_ascii_digit()).map(String::from_iter);
-    parts
-        .map(
-            |part| {
-                if part.starts_with(|ch: char| ch.is_ascii_digit()) { format!("{part:0>20}") } else { part }
-            },
-        )
-        .collect()
 }
 
 fn read(path: &Path) -> Result<Progress, Diagnostic> {

@@ -160,6 +160,12 @@ impl LessonCard {
         self.heads_of_kind("mission").filter_map(|head| string_field(head, "id"))
     }
 
+    /// Whether this mission of a built-in lesson has two endings.
+    pub(crate) fn has_two_endings(&self, id: &str) -> bool {
+        let head = self.task_heads().find(|head| string_field(head, "id") == Some(id));
+        head.is_some_and(|head| head.lines().any(|line| line == "any_order = true"))
+    }
+
     /// The keys of each mission that stand before the first of its own tables.
     #[cfg(feature = "screen")]
     pub(crate) fn mission_top_level_keys(&self) -> impl Iterator<Item = toml::Table> {

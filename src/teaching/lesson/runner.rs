@@ -129,7 +129,7 @@ struct TaskProgress {
     shows_solution: bool,
     /// The last step, if the task [replays](replay) the learner's moves.
     replay_end: Option<StepDescription>,
-    /// How often the mission had been completed when the lesson was opened.
+    /// The number of this [play](super::mission::saved::SavedMission::play) of the mission.
     mission_play: u32,
     mission_hints: mission_hints::MissionHints,
 }
@@ -155,6 +155,8 @@ pub struct Runner {
     progress: Vec<TaskProgress>,
     /// The part of the progress that is saved.
     record: LessonRecord,
+    /// The record as it was when its changes were last [taken](Runner::take_changes).
+    taken_record: LessonRecord,
     /// The results of the searches that were started, by their index in the lesson.
     searches: BTreeMap<usize, SearchNumbers>,
     /// The searches and measurements that run in the background.
@@ -197,6 +199,7 @@ impl Runner {
             is_in_tui: false,
             progress: lesson.tasks.iter().map(|_| TaskProgress::default()).collect(),
             record: LessonRecord::default(),
+            taken_record: LessonRecord::default(),
             searches: BTreeMap::new(),
             background: Vec::new(),
             is_measuring_layout: false,

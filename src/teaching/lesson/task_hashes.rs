@@ -7,11 +7,7 @@
 use super::format::{Lesson, Task};
 use super::record::LessonRecord;
 use siphasher::sip::SipHasher24;
-
-/// The key of the hashes in a record.
-const TASK_HASHES: &str = "task_hashes";
-/// The key of the ids of all tasks, in order.
-const TASK_ORDER: &str = "task_order";
+use std::collections::BTreeMap;
 
 impl LessonRecord {
     /// Notes which answers are guesses. Also stores the order and the hashes of the tasks, unless synod includes the
@@ -26,49 +22,35 @@ impl LessonRecord {
             return;
         }
 
-        let ids: Vec<&str> = lesson.tasks.iter().map(|task| task.id.get_ref().as_str()).collect();
-        self.other_keys.insert(TASK_ORDER.into(), ids.into());
+        self.task_order = Some(lesson.tasks.iter().map(|task| task.id.get_ref().clone()).collect());
         self.record_task_hashes(lesson);
     }
 
     pub(crate) fn record_task_hashes(&mut self, lesson: &Lesson) {
         let hashes = task_hashes(lesson);
         if !hashes.is_empty() {
-            self.other_keys.insert(TASK_HASHES.into(), hashes.into());
-        }
-    }
-
-    /// The ids of the tasks in order, as of the learner's last visit.
-    pub(crate) fn task_order(&self) -> Option<Vec<&str>> {
-        self.id_list(TASK_ORDER)
-    }
-
-    /// Takes over the order of the tasks from the record of a later visit, if that has one.
-    pub(crate) fn update_task_order(&mut self, visit: &LessonRecord) {
-        if let Some(order) = visit.other_keys.get(TASK_ORDER) {
-            self.other_keys.insert(TASK_ORDER.into(), order.clone());
+            self.task_hashes = Some(hashes);
         }
     }
 
     /// The number of tasks that have a hash; `None` without hashes.
     pub(crate) fn task_hash_count(&self) -> Option<usize> {
-        Some(self.other_keys.get(TASK_HASHES)?.as_table()?.len())
+        self.task_hashes.as_ref().map(BTreeMap::len)
     }
 
     /// Whether the learner has seen a task with this id and this text.
     pub(crate) fn has_seen_same_text(&self, task: &Task) -> bool {
-        let stored =
-            self.other_keys.get(TASK_HASHES).and_then(|hashes| hashes.get(task.id.get_ref())?.as_str());
+        let stored = self.task_hashes.as_ref().and_then(|hashes| hashes.get(task.id.get_ref()));
         // A translation may have put another language first.
         task.text.all().any(|(_, text)| stored == Some(&hash(text.source.get_ref())))
     }
 }
 
 /// The hash of each task that has a text, in the first language.
-fn task_hashes(lesson: &Lesson) -> toml::Table {
+fn task_hashes(lesson: &Lesson) -> BTreeMap<String, String> {
     let hashes = lesson.tasks.iter().filter_map(|task| {
         let (_, text) = task.text.all().next()?;
-        Some((task.id.get_ref().clone(), hash(text.source.get_ref()).into()))
+        Some((task.id.get_ref().clone(), hash(text.source.get_ref())))
     });
     hashes.collect()
 }

@@ -7,14 +7,10 @@
 //! A lesson with a new title may also be a copy with other questions. So a result carries over only to a task with the
 //! same text, and the earlier record stays unless all of it does.
 
-use super::merge::merge_visit;
 use super::record::{END, LessonRecord, Progress, lesson_id};
 use crate::teaching::lesson::format::TaskKind;
 use crate::teaching::lesson::{Lesson, library};
 use std::collections::BTreeSet;
-
-/// The key of the names of the records to which a record has given some of its results.
-const CARRIED_TO: &str = "carried_to";
 
 /// A record under another name whose results count for a lesson.
 pub(super) struct EarlierRecord {
@@ -34,10 +30,10 @@ impl Progress {
     pub(crate) fn record_of(&self, lesson: &Lesson) -> Option<LessonRecord> {
         let name = lesson.record_name();
         let own = self.lessons.get(&name).cloned();
-        match self.earlier_record(lesson) {
-            Some(earlier) => Some(merge_visit(&name, own.unwrap_or_default(), earlier.carried)),
-            None => own,
-        }
+        let Some(earlier) = self.earlier_record(lesson) else { return own };
+        let Some(mut record) = own else { return Some(earlier.carried) };
+        record.merge(&name, earlier.carried);
+        Some(record)
     }
 
     /// Stores all results that count for a lesson under its present name.
@@ -54,11 +50,7 @@ impl Progress {
             }
         } else if let Some(kept) = self.lessons.get_mut(&earlier.name) {
             // Otherwise its results would return after a reset of this lesson.
-            let name = lesson.record_name();
-            let mut names = kept.id_list(CARRIED_TO).unwrap_or_default();
-            names.push(&name);
-            let names = names.into();
-            kept.other_keys.insert(CARRIED_TO.into(), names);
+            kept.carried_to.insert(lesson.record_name());
         }
     }
 
@@ -86,12 +78,12 @@ impl Progress {
 impl EarlierRecord {
     /// `None` unless the lesson has more than half of the texts that the learner has seen, or else half of the ids.
     fn matching(name: &str, record: &LessonRecord, lesson: &Lesson) -> Option<EarlierRecord> {
-        if record.id_list(CARRIED_TO).is_some_and(|names| names.contains(&&*lesson.record_name())) {
+        if record.carried_to.contains(&lesson.record_name()) {
             return None;
         }
 
         let mut record = record.clone();
-        record.other_keys.remove(CARRIED_TO);
+        record.carried_to.clear();
         let built_in = library::library().iter().find(|card| card.id == name).map(|card| card.lesson());
         // The record of a built-in lesson stores no hashes.
         if let Some(original) = built_in.as_ref().filter(|original| has_tasks_of(&record, original)) {

@@ -32,27 +32,24 @@ pub struct Progress {
     /// The results of each lesson, by record name.
     #[serde(default)]
     pub lessons: BTreeMap<String, LessonRecord>,
-    /// All other keys, including those written by other versions.
+    /// The practice results. They are parsed on use, so that an error in them spares the rest of the file.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub practice: Option<toml::Value>,
+    /// The keys that this version does not know, which are preserved.
     #[serde(flatten)]
     pub other_keys: toml::Table,
 }
 
-/// The key of the practice results. They are parsed on use, so that an error in them spares the rest of the file.
-const PRACTICE: &str = "practice";
-
 impl Progress {
     /// The practice results. They count as empty if they cannot be read.
     pub fn practice_mastery(&self) -> MasteryByRule {
-        match self.other_keys.get(PRACTICE) {
-            Some(table) => table.clone().try_into().unwrap_or_default(),
-            None => MasteryByRule::default(),
-        }
+        self.practice.clone().and_then(|table| table.try_into().ok()).unwrap_or_default()
     }
 
     /// Replaces the practice results.
     pub(super) fn set_practice(&mut self, mastery_by_rule: &MasteryByRule) {
         let table = toml::Value::try_from(mastery_by_rule).expect("numbers and names can be written");
-        self.other_keys.insert(PRACTICE.into(), table);
+        self.practice = Some(table);
     }
 
     /// Whether a lesson was begun or a rule practiced.
@@ -63,7 +60,7 @@ impl Progress {
     /// Deletes all results.
     pub(crate) fn forget(&mut self) {
         self.lessons.clear();
-        self.other_keys.remove(PRACTICE);
+        self.practice = None;
     }
 
     /// Parses a progress file. Fails if it is truncated, invalid, or from a newer version.

@@ -36,11 +36,12 @@ pub(crate) struct Score {
 impl Score {
     /// Counts the answers and the solved tasks in a record. `is_guess` takes the id of a question.
     pub fn of_answers(record: &LessonRecord, is_guess: impl Fn(&str) -> bool) -> Score {
-        let mut score = Score { solved: record.solved_count(), ..Score::default() };
+        let solved = record.exercises.len() + record.solved_missions().count();
+        let mut score = Score { solved, ..Score::default() };
         for (_, answer) in record.answers.iter().filter(|(task, _)| !is_guess(task)) {
             score.answered += 1;
             score.right_at_first += usize::from(answer.right);
-            score.corrected += usize::from(answer.is_corrected());
+            score.corrected += usize::from(answer.corrected);
         }
         score.unscored_guesses = record.answers.len() - score.answered;
         score
@@ -50,7 +51,7 @@ impl Score {
         let mut score = Score::of_answers(record, |task| card.is_unscored_guess(task));
         for question in card.question_ids().filter(|question| !card.is_unscored_guess(question)) {
             let answer = record.answers.get(question);
-            let is_wrong = answer.is_some_and(|answer| !answer.right && !answer.is_corrected());
+            let is_wrong = answer.is_some_and(|answer| !answer.right && !answer.corrected);
             let is_left_out =
                 answer.is_none() && record.finished && !record.was_never_asked(&card.id, question);
 
@@ -61,8 +62,7 @@ impl Score {
         }
 
         if record.finished {
-            score.unsolved =
-                card.mission_ids().filter(|id| record.solved_missions().all(|solved| solved != *id)).count();
+            score.unsolved = card.mission_ids().filter(|id| !record.has_won(id)).count();
         }
         score
     }

@@ -7,6 +7,7 @@ use super::record::{LessonRecord, Progress};
 use crate::teaching::lesson::course::NextInCourse;
 use crate::teaching::lesson::library::{LessonCard, library};
 use crate::teaching::practice::{PracticeRule, one_node_rule};
+use std::collections::BTreeSet;
 use strum::IntoStaticStr;
 
 /// How far the learner has come in a lesson.
@@ -101,25 +102,38 @@ pub(crate) fn rules_of_lesson(lesson: &str) -> Vec<PracticeRule> {
 impl Progress {
     /// The status of each lesson, in the order of the library.
     pub fn statuses(&self) -> Vec<LessonStatus> {
-        let mut statuses: Vec<LessonStatus> =
-            library().iter().map(|card| LessonStatus::of_record(self.lessons.get(&card.id))).collect();
+        let known = self.known_lessons();
+        library().iter().map(|card| self.status_among(&card.id, &known)).collect()
+    }
 
-        // A learner who knows a lesson also knows its prerequisites, and theirs. They all come before it in the library,
-        // so one pass from the back finds them.
-        let mut prerequisites: Vec<&String> = Vec::new();
-        for (card, status) in library().iter().zip(&mut statuses).rev() {
-            let is_known = *status == LessonStatus::Known || prerequisites.contains(&&card.id);
-            if !is_known {
-                continue;
-            }
-            prerequisites.extend(&card.requires);
+    /// The status of one lesson, by the name of its record.
+    pub(crate) fn status(&self, name: &str) -> LessonStatus {
+        self.status_among(name, &self.known_lessons())
+    }
 
-            // If the lesson has a record of its own, such as a wrong answer, that decides its status.
-            if !self.lessons.contains_key(&card.id) {
-                *status = LessonStatus::Known;
+    fn status_among(&self, name: &str, known: &BTreeSet<&str>) -> LessonStatus {
+        let record = self.lessons.get(name);
+        // Earlier placement tests stored their answers, which do not say whether they are guesses.
+        let mut answers = record.into_iter().flat_map(|record| record.answers.values());
+        let has_failed_test = answers.any(|answer| !answer.right && answer.was_unscored_guess.is_none());
+
+        match LessonStatus::of_record(record) {
+            LessonStatus::New if known.contains(name) && !has_failed_test => LessonStatus::Known,
+            status => status,
+        }
+    }
+
+    /// The ids of the lessons that a placement test has shown to be known, with their prerequisites, and theirs.
+    fn known_lessons(&self) -> BTreeSet<&'static str> {
+        // Prerequisites come earlier in the library, so one pass from the back finds them all.
+        let mut known = BTreeSet::new();
+        for card in library().iter().rev() {
+            let id = card.id.as_str();
+            if known.contains(id) || self.lessons.get(id).is_some_and(|record| record.known_from_test) {
+                known.extend(card.requires.iter().map(String::as_str).chain([id]));
             }
         }
-        statuses
+        known
     }
 
     /// Each lesson of the library with its status.

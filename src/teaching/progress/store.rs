@@ -5,7 +5,6 @@
 //! invalid file is renamed rather than overwritten, and a file from a newer version is left unchanged. Errors
 //! become warnings and never interrupt the learner.
 
-use super::merge::merge_visit;
 use super::record::{LessonRecord, Progress, looks_like_progress};
 use crate::model::{Diagnostic, ErrorKind, UiText, decoding::decode};
 use crate::storage::files::{self, AtomicFile, File};
@@ -95,7 +94,9 @@ fn parse_copy(bytes: &[u8], file: &str) -> Result<Progress, Diagnostic> {
     let decoded = decode(bytes);
     if decoded.text.starts_with('{')
         && !decoded.has_invalid_bytes
-        && let Ok(progress) = serde_json::from_str::<Progress>(&decoded.text)
+        && let Ok(json) = serde_json::from_str::<serde_json::Value>(&decoded.text)
+        && json["lessons"].is_object()
+        && let Ok(progress) = serde_json::from_value::<Progress>(json)
     {
         return Ok(progress.upgraded());
     }
@@ -185,50 +186,38 @@ impl ProgressStore {
     /// Changes and saves the results of a lesson, as they are in the file now. Returns a warning on the first
     /// failure.
     pub fn update_lesson(&mut self, lesson: &str, change: impl FnOnce(&mut LessonRecord)) -> Option<UiText> {
-        self.update(|progress| {
-            let mut record = remove_record(progress, lesson);
-            change(&mut record);
-            if record != LessonRecord::default() {
-                progress.lessons.insert(lesson.into(), record);
-            }
-        })
+        self.update(|progress| change_record(progress, lesson, change))
     }
 
-    /// Merges and saves the results of the open lesson, and marks it as the most recent unless it was already
-    /// finished.
-    pub fn save_lesson(&mut self, lesson: &str, record: LessonRecord) -> Option<UiText> {
-        // Most key presses add nothing, and need no access to the file.
-        if self.already_has(lesson, &record) && self.save_warning.is_none() {
+    /// Saves [what is new](crate::teaching::lesson::Runner::take_changes) in the open lesson, and marks it as the most
+    /// recent unless it was already finished.
+    pub fn save_lesson(&mut self, lesson: &str, changes: LessonRecord) -> Option<UiText> {
+        let is_unfinished = self.lesson(lesson).is_some_and(|record| !record.finished);
+        let becomes_latest = is_unfinished && self.progress.latest.as_deref() != Some(lesson);
+        if !becomes_latest && !self.needs_save(&changes) {
             return None;
         }
 
         self.update(|progress| {
-            let stored = remove_record(progress, lesson);
-            if !stored.finished {
+            if progress.lessons.get(lesson).is_none_or(|record| !record.finished) {
                 progress.latest = Some(lesson.into());
             }
-            progress.lessons.insert(lesson.into(), merge_visit(lesson, record, stored));
+            add_changes(progress, lesson, changes);
         })
     }
 
-    /// Whether [`Self::save_lesson`] would leave the progress as it is.
-    fn already_has(&self, lesson: &str, record: &LessonRecord) -> bool {
-        let Some(stored) = self.lesson(lesson) else { return false };
-        let keeps_latest = stored.finished || self.progress.latest.as_deref() == Some(lesson);
-        keeps_latest && merge_visit(lesson, record.clone(), stored.clone()) == *stored
-    }
-
-    /// Saves the results of a task that was opened alone. The learner's place in the course stays as it is.
-    pub(crate) fn save_standalone_task(&mut self, lesson: &str, attempt: &LessonRecord) -> Option<UiText> {
-        let attempt = &attempt.clone().without_offered_questions();
-        let stored = self.lesson(lesson).cloned().unwrap_or_default();
-        let mut changed = stored.clone();
-        changed.add_lone_task(attempt);
-        if changed == stored && self.save_warning.is_none() {
+    /// Saves what is new in a task that was opened alone. The learner's place in the course stays as it is.
+    pub(crate) fn save_standalone_task(&mut self, lesson: &str, changes: LessonRecord) -> Option<UiText> {
+        let changes = LessonRecord { task: None, finished: false, offered: None, ..changes };
+        if !self.needs_save(&changes) {
             return None;
         }
+        self.update(|progress| add_changes(progress, lesson, changes))
+    }
 
-        self.update_lesson(lesson, |record| record.add_lone_task(attempt))
+    /// Most key presses change nothing, and need no access to the file.
+    fn needs_save(&self, changes: &LessonRecord) -> bool {
+        *changes != LessonRecord::default() || self.save_warning.is_some()
     }
 
     /// Adds one practice answer to the results in the file.
@@ -256,6 +245,12 @@ impl ProgressStore {
         })
     }
 
+    /// Saves the progress that a tab has had in memory, because the browser could not store it.
+    #[cfg(feature = "screen")]
+    pub(crate) fn add_unsaved(&mut self, unsaved: Progress) -> Option<UiText> {
+        self.update(|progress| progress.add_unsaved(unsaved))
+    }
+
     /// Whether every change so far is in the file.
     pub(crate) fn is_saved(&self) -> bool {
         self.path.is_ok() && self.save_warning.is_none()
@@ -276,8 +271,17 @@ impl ProgressStore {
         self.save_warning().or(self.path.as_ref().err())
     }
 
-    /// Gives a lesson that is opened the results that it has under an earlier title.
+    /// Gives a lesson that is opened the results that it has under an earlier title. It reads the file first, so that the
+    /// lesson resumes from what other windows have saved or reset.
     pub(crate) fn adopt_results_of_old_title(&mut self, lesson: &Lesson) -> Option<UiText> {
+        if let Ok(path) = &self.path
+            && self.save_warning.is_none()
+            && files::kind(path).is_some()
+            && let Ok(stored) = load(path)
+        {
+            self.progress = stored;
+        }
+
         self.progress.earlier_record(lesson)?;
         self.update(|progress| progress.carry_over(lesson))
     }
@@ -346,23 +350,15 @@ impl ProgressStore {
         let Loaded { progress, warning } = load_or_set_aside(path)?;
 
         match progress {
-            Some(stored) if self.save_warning.is_some() => self.merge_unsaved_into(stored),
+            Some(stored) if self.save_warning.is_some() => {
+                let unsaved = std::mem::replace(&mut self.progress, stored);
+                self.progress.add_unsaved(unsaved);
+            }
             Some(stored) => self.progress = stored,
             // The file is gone or was invalid, so the progress in memory stays.
             None => {}
         }
         Ok(Reloaded { lock: Some(lock), warning })
-    }
-
-    /// Combines the results in memory with those in the file. Everything else is taken from the file.
-    fn merge_unsaved_into(&mut self, stored: Progress) {
-        let unsaved = std::mem::replace(&mut self.progress, stored);
-        self.progress.merge_practice(unsaved.practice_mastery());
-        for (name, visit) in unsaved.lessons {
-            let stored = self.progress.lessons.remove(&name).unwrap_or_default();
-            let merged = merge_visit(&name, visit, stored);
-            self.progress.lessons.insert(name, merged);
-        }
     }
 
     fn save(&self) -> Result<(), Diagnostic> {
@@ -377,10 +373,24 @@ impl ProgressStore {
     }
 }
 
-/// Takes the record of a lesson out of the progress, even if it is stored under its id alone.
-fn remove_record(progress: &mut Progress, name: &str) -> LessonRecord {
+/// Changes the record of a lesson, even if it is stored under its id alone. An empty record is not kept.
+fn change_record(progress: &mut Progress, name: &str, change: impl FnOnce(&mut LessonRecord)) {
     let lessons = &mut progress.lessons;
-    lessons.remove(name).or_else(|| lessons.remove(library::legacy_record_name(name)?)).unwrap_or_default()
+    let stored = lessons.remove(name).or_else(|| lessons.remove(library::legacy_record_name(name)?));
+    let mut record = stored.unwrap_or_default();
+    change(&mut record);
+    if record != LessonRecord::default() {
+        lessons.insert(name.into(), record);
+    }
+}
+
+fn add_changes(progress: &mut Progress, name: &str, mut changes: LessonRecord) {
+    change_record(progress, name, |stored| {
+        for (task, count) in &mut changes.hints {
+            *count = count.saturating_add(stored.hints.get(task).copied().unwrap_or(0));
+        }
+        stored.add_window(name, changes);
+    });
 }
 
 /// Whether a record belongs to the lesson that the user named. A lesson that is not built in is also found by its id.

@@ -3,15 +3,12 @@
 //! The [table of moved tasks](course::moved_tasks) says where each position, answer and hint belongs now.
 //!
 //! The first half of a split lesson keeps its id, so "finished" under that id can mean the whole lesson or only the
-//! first half. To tell them apart, this release marks the record of every first half with [`CONTINUED_IN`].
+//! first half. To tell them apart, this release marks the record of every first half with [`LessonRecord::continued_in`].
 
-use super::merge::merge_lesson;
 use super::record::{END, LessonRecord, Progress};
-use crate::teaching::lesson::course;
+use crate::teaching::lesson::record::{Ending, MissionResult};
+use crate::teaching::lesson::{course, library};
 use std::collections::BTreeSet;
-
-/// The key in the record of a first half. Its value is the id of the second half.
-const CONTINUED_IN: &str = "continued_in";
 
 impl Progress {
     /// Moves all results to the present lessons and tasks. Doing so again changes nothing.
@@ -21,6 +18,9 @@ impl Progress {
             self.upgrade_lesson(lesson);
         }
 
+        for (name, record) in &mut self.lessons {
+            record_saved_endings(name, record);
+        }
         self.mark_first_halves();
         self
     }
@@ -47,7 +47,7 @@ impl Progress {
 
     /// Stores the results that have `moved` out of the `first_half` of a lesson under the id of its second half.
     fn add_second_half(&mut self, id: &str, mut moved: LessonRecord, first_half: &LessonRecord) {
-        let is_from_before_split = !first_half.other_keys.contains_key(CONTINUED_IN);
+        let is_from_before_split = first_half.continued_in.is_none();
         if is_from_before_split {
             moved.finished = first_half.finished;
             moved.known_from_test = first_half.known_from_test;
@@ -57,8 +57,7 @@ impl Progress {
         }
 
         if moved != LessonRecord::default() {
-            let existing = self.lessons.remove(id).unwrap_or_default();
-            self.lessons.insert(id.into(), merge_lesson(id, existing, moved));
+            self.lessons.entry(id.into()).or_default().merge(id, moved);
         }
     }
 
@@ -66,9 +65,34 @@ impl Progress {
     pub(super) fn mark_first_halves(&mut self) {
         for (lesson, record) in &mut self.lessons {
             if let Some(second) = course::split_off_lesson(lesson) {
-                record.other_keys.insert(CONTINUED_IN.into(), second.into());
+                record.continued_in = Some(second.into());
             }
         }
+    }
+}
+
+/// Releases up to 0.18 have the endings of a mission only in its bookmark.
+fn record_saved_endings(name: &str, record: &mut LessonRecord) {
+    let unwon =
+        record.saved_missions.iter().filter(|(task, saved)| saved.goals() > 0 && !record.has_won(task));
+    let mut results = Vec::new();
+    for (task, saved) in unwon {
+        // Parsing every lesson with a bookmark would delay the start.
+        let card = library().iter().find(|card| card.id == name && card.has_two_endings(task));
+        let lesson = card.map(|card| card.lesson());
+        let result = match lesson.as_ref().and_then(|lesson| lesson.mission(lesson.task_index(task)?)) {
+            Some(mission) => MissionResult::of_endings(mission, &saved.own_endings(mission)),
+            // A teacher's file is not at hand, so its first ending is recorded when the lesson is opened.
+            None if saved.has_second_ending_early && !saved.has_autoplayed_ending => {
+                MissionResult { endings: [Ending(2, 2)].into(), is_won: false }
+            }
+            None => continue,
+        };
+        results.push((task.clone(), result));
+    }
+
+    for (task, result) in results.into_iter().filter(|(_, result)| !result.endings.is_empty()) {
+        record.add_mission_result(&task, result);
     }
 }
 

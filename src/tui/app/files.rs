@@ -29,9 +29,7 @@ pub fn open(state: &mut State, names: &[String]) {
     }
 
     let exports: Vec<_> = names.iter().map(|name| read_for_import(name)).collect();
-    // Any JSON object reads as empty progress, even a node's log of one line.
-    let is_export = |(progress, _): &(Progress, _)| names.len() == 1 || progress.has_results();
-    if exports.iter().flatten().any(is_export) || names.iter().any(|name| looks_like_export(name)) {
+    if exports.iter().any(Result::is_ok) || names.iter().any(|name| looks_like_export(name)) {
         return import_progress(state, exports);
     }
 
@@ -77,7 +75,7 @@ pub fn reload_progress(state: &mut State, has_unsaved: bool) {
     let Some(earlier) = state.progress_store.take() else { return };
     let (mut reloaded, warning) = Progress::open(state.settings.folder());
     if has_unsaved || warning.is_some() || !earlier.is_saved() {
-        reloaded.import(earlier.progress().clone());
+        reloaded.add_unsaved(earlier.progress().clone());
     }
     state.progress_store = Some(reloaded);
     state.notice = warning.or(state.notice.take());

@@ -6,7 +6,6 @@ use super::{HIDDEN_BUGS, HomeItem, LAB_MISSIONS, SHORTEST_RUNS};
 use crate::i18n::Language;
 use crate::teaching::lesson::course;
 use crate::teaching::lesson::library::LessonCard;
-use crate::teaching::lesson::mission::solved_key;
 use crate::teaching::progress::record::Progress;
 use std::sync::OnceLock;
 
@@ -40,7 +39,7 @@ impl MissionCard {
 
     pub fn is_solved(&self, progress: &Progress) -> bool {
         let record = progress.lessons.get(&self.lesson.id);
-        record.is_some_and(|record| record.other_keys.contains_key(&solved_key(&self.task)))
+        record.is_some_and(|record| record.has_won(&self.task))
     }
 }
 

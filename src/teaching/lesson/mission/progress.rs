@@ -138,9 +138,10 @@ impl MissionProgress {
     pub fn resume(&mut self, run: &Session, reached: usize, early: bool, conditions: &[SpannedExpr]) {
         let start_facts = self.start_facts.clone();
         self.has_second_ending_early = early && self.mission.allows_endings_in_any_order;
+        let is_won_without_moves = reached == conditions.len() && run.history().cursor() == self.start;
         if self.has_second_ending_early {
             self.update_to(run, conditions);
-        } else if self.mission.undo_reopens_goals {
+        } else if self.mission.undo_reopens_goals && !is_won_without_moves {
             let kept = self.mission.goals.iter().take(reached + 1).rposition(|goal| goal.keeps_earlier_goals);
             self.stretches.clear();
             self.open_goal(kept.unwrap_or(0), &start_facts, conditions);
@@ -180,8 +181,7 @@ impl MissionProgress {
 
     /// The endings that are reached, each as the index of its last goal.
     pub fn reached_endings(&self) -> Vec<usize> {
-        let goals = 0..self.mission.goals.len();
-        goals.filter(|goal| self.last_goal_of_same_ending(*goal) == *goal && self.is_reached(*goal)).collect()
+        self.mission.last_goals().filter(|goal| self.is_reached(*goal)).collect()
     }
 
     /// The number of reached goals that can still earn credit. After an autoplayed ending, only whole endings can.

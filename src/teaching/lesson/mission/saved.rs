@@ -1,19 +1,21 @@
-//! A mission in a lesson's record: the goals that were reached, together with the moves that led there.
+//! The bookmark of a mission: the goals that were reached, together with the moves that led there.
 
-use crate::teaching::lesson::record::{LessonRecord, MISSION_PREFIX};
+use crate::teaching::lesson::format::Mission;
+use crate::teaching::lesson::record::MissionResult;
 use serde::{Deserialize, Serialize};
+use std::ops::Not;
 
-#[derive(Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub(crate) struct SavedMission {
-    /// How often the mission had been completed or started afresh before. Within one state folder, a later play
-    /// replaces an earlier one, however far that came.
-    #[serde(rename = "play", default)]
-    pub earlier_attempts: u32,
+/// Where a mission resumes.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct SavedMission {
+    /// The number of the *play*. A new one begins when the mission is completed, started afresh or imported.
+    #[serde(default)]
+    pub play: u32,
     /// The number of goals that were reached in order.
     #[serde(rename = "reached")]
     pub goals_reached: usize,
     /// Whether the second ending was reached before the first.
-    #[serde(rename = "early", default, skip_serializing_if = "std::ops::Not::not")]
+    #[serde(rename = "early", default, skip_serializing_if = "Not::not")]
     pub has_second_ending_early: bool,
     /// The commands since the start of the mission.
     pub moves: Vec<String>,
@@ -21,7 +23,7 @@ pub(crate) struct SavedMission {
     #[serde(rename = "played_after", default, skip_serializing_if = "Option::is_none")]
     pub steps_before_first_autoplay: Option<usize>,
     /// Whether a move that synod played has led to an ending, in this run or an earlier one.
-    #[serde(rename = "played_ending", default, skip_serializing_if = "std::ops::Not::not")]
+    #[serde(rename = "played_ending", default, skip_serializing_if = "Not::not")]
     pub has_autoplayed_ending: bool,
     /// The last goal of each ending that the learner reached alone, beside an autoplayed ending or before starting
     /// afresh.
@@ -30,71 +32,68 @@ pub(crate) struct SavedMission {
     /// If synod has played a move, the number of goals that can still earn credit. Releases up to 0.17 did not record it.
     #[serde(rename = "own_goals", default, skip_serializing_if = "Option::is_none")]
     pub goals_earning_credit: Option<usize>,
+    /// Whether the endings of several plays have added up to a win, so that the mission resumes as solved.
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub shows_win: bool,
 }
 
 impl SavedMission {
-    pub fn read(record: &LessonRecord, task_id: &str) -> Option<SavedMission> {
-        record.other_keys.get(&format!("{MISSION_PREFIX}{task_id}"))?.clone().try_into().ok()
-    }
-
-    pub fn write(self, record: &mut LessonRecord, task_id: &str) {
-        if let Ok(value) = toml::Value::try_from(self) {
-            record.other_keys.insert(format!("{MISSION_PREFIX}{task_id}"), value);
+    /// A play without moves that has these endings, each given as the index of its last goal.
+    pub(crate) fn afresh(mission: &Mission, play: u32, unaided_endings: Vec<usize>) -> SavedMission {
+        let in_order = mission.last_goals().take_while(|goal| unaided_endings.contains(goal));
+        let goals_reached = in_order.last().map_or(0, |goal| goal + 1);
+        let last_goal = mission.goals.len() - 1;
+        let is_last_early = goals_reached <= last_goal && unaided_endings.contains(&last_goal);
+        SavedMission {
+            play,
+            goals_reached,
+            has_second_ending_early: mission.allows_endings_in_any_order && is_last_early,
+            unaided_endings,
+            ..SavedMission::default()
         }
     }
 
-    /// An invalid value counts as a mission without goals.
-    fn of_value(value: &toml::Value) -> SavedMission {
-        value.clone().try_into().unwrap_or_default()
+    /// The last goal of each ending that this play has reached without a move of synod's.
+    pub(crate) fn own_endings(&self, mission: &Mission) -> Vec<usize> {
+        let is_early = |goal: usize| self.has_second_ending_early && goal + 1 == mission.goals.len();
+        let reached = mission.last_goals().filter(|goal| *goal < self.goals_reached || is_early(*goal));
+        reached.filter(|goal| !self.has_autoplayed_ending || self.unaided_endings.contains(goal)).collect()
     }
 
-    fn goals(&self) -> usize {
+    /// This play with the endings that others have earned. A replay after a win gets none.
+    pub(crate) fn with_endings_of(self, result: &MissionResult, mission: &Mission) -> SavedMission {
+        let mut endings = self.own_endings(mission);
+        let earned = mission.endings().filter(|(ending, _)| result.endings.contains(ending));
+        let missing: Vec<usize> =
+            earned.map(|(_, goal)| goal).filter(|goal| !endings.contains(goal)).collect();
+        if missing.is_empty() || (result.is_won && !self.shows_win) {
+            return self;
+        }
+
+        endings.extend(missing);
+        let fresh = SavedMission::afresh(mission, self.play, endings);
+        if fresh.goals_reached > 0 || self.has_autoplayed_ending {
+            return fresh;
+        }
+        // The second ending leaves the moves toward the first as they are.
+        let SavedMission { has_second_ending_early, unaided_endings, .. } = fresh;
+        SavedMission { has_second_ending_early, unaided_endings, ..self }
+    }
+
+    pub(crate) fn goals(&self) -> usize {
+        if self.shows_win {
+            return usize::MAX;
+        }
         self.goals_reached.saturating_add(self.has_second_ending_early.into())
     }
 
-    /// Orders the states of a mission within one state folder. Of two with as many goals, the learner's own is further.
-    fn progress(&self) -> impl Ord + use<> {
-        (
-            self.earlier_attempts,
-            self.goals(),
-            !self.has_autoplayed_ending,
-            self.steps_before_first_autoplay.is_none(),
-            self.has_second_ending_early,
-        )
+    /// The number of goals that were reached without a move of synod's.
+    pub(crate) fn unaided_goals(&self) -> usize {
+        match self.goals_earning_credit {
+            _ if self.shows_win => usize::MAX,
+            Some(goals) => goals,
+            None if self.has_autoplayed_ending => self.unaided_endings.len(),
+            None => self.goals().saturating_sub(self.steps_before_first_autoplay.is_some().into()),
+        }
     }
-
-    /// Orders missions whose plays were counted apart. What can still earn credit is worth most.
-    fn worth(&self) -> impl Ord + use<> {
-        let unrecorded = if self.has_autoplayed_ending { self.unaided_endings.len() } else { self.goals() };
-        let own_goals = self.goals_earning_credit.unwrap_or(unrecorded);
-        (
-            own_goals,
-            !self.has_autoplayed_ending,
-            self.goals(),
-            self.steps_before_first_autoplay.is_none(),
-            self.has_second_ending_early,
-        )
-    }
-}
-
-/// Whether two values under a key of a record are saved missions, of which the first has come further in one state
-/// folder.
-pub(crate) fn has_come_further(key: &str, one: &toml::Value, other: &toml::Value) -> bool {
-    let progress = |value| SavedMission::of_value(value).progress();
-    key.starts_with(MISSION_PREFIX) && progress(one) > progress(other)
-}
-
-/// The better of two copies of a saved mission, as the later of their plays. Their order does not matter.
-pub(crate) fn better_mission(one: toml::Value, other: toml::Value) -> toml::Value {
-    let earlier_attempts =
-        SavedMission::of_value(&one).earlier_attempts.max(SavedMission::of_value(&other).earlier_attempts);
-    let mut better = std::cmp::max_by_key(one, other, |value| {
-        let saved = SavedMission { earlier_attempts, ..SavedMission::of_value(value) };
-        (saved.worth(), saved)
-    });
-
-    if let Some(fields) = better.as_table_mut() {
-        fields.insert("play".into(), earlier_attempts.into());
-    }
-    better
 }

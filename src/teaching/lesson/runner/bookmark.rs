@@ -6,6 +6,7 @@ use crate::session::{CommandError, Session};
 use crate::sim::history::MomentId;
 use crate::sim::history::commands::ScheduledEventStyle;
 use crate::sim::script::ScriptCommand;
+use crate::teaching::lesson::mission::saved::SavedMission;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -117,11 +118,17 @@ impl Runner {
             None => self.page,
         };
         self.record.finished |= self.is_past_tasks();
+
+        // Returning earns nothing, and must not store a place whose results are gone.
+        self.take_changes();
     }
 
     fn restore_work(&mut self, task: usize, work: &TaskWork) {
         if work.mission_play != self.progress[task].mission_play {
-            self.progress[task] = TaskProgress { mission_play: work.mission_play, ..TaskProgress::default() };
+            self.progress[task] = TaskProgress::default();
+            let result = self.record.missions.get(self.lesson.tasks[task].id.get_ref()).cloned();
+            let saved = SavedMission { play: work.mission_play, ..SavedMission::default() };
+            self.resume_mission(task, saved, &result.unwrap_or_default());
         }
         if let Some(moves) = &work.moves {
             self.enter(task);

@@ -219,7 +219,16 @@ impl Runner {
         }
     }
 
-    /// The progress to save.
+    /// What the learner has done since the last call. A save adds only that, so it never brings back what a reset or a
+    /// new title has removed.
+    pub fn take_changes(&mut self) -> LessonRecord {
+        let record = self.progress_record();
+        let changes = record.changes_since(&self.taken_record);
+        self.taken_record = record;
+        changes
+    }
+
+    /// The record of this visit to the lesson.
     pub fn progress_record(&self) -> LessonRecord {
         let task_id = if self.is_past_tasks() { "end" } else { self.task().id.get_ref() };
         let finished = self.record.finished || self.is_last_task_done();
@@ -231,7 +240,7 @@ impl Runner {
             if attempt
                 .is_some_and(|attempt| attempt.solved_after_events.is_some() && attempt.mission.is_none())
             {
-                record.mark_exercise_solved(task.id.get_ref());
+                record.exercises.insert(task.id.get_ref().clone());
             }
         }
         record

@@ -7,9 +7,9 @@ use super::{LearnerRun, Runner};
 use crate::session::Session;
 use crate::sim::history::commands::ScheduledEventStyle;
 use crate::sim::script::ScriptCommand;
+use crate::teaching::lesson::mission::MissionProgress;
 use crate::teaching::lesson::mission::saved::SavedMission;
-use crate::teaching::lesson::mission::{MissionProgress, solved_key};
-use crate::teaching::lesson::record::LessonRecord;
+use crate::teaching::lesson::record::{LessonRecord, MissionResult};
 
 impl Runner {
     /// The number of goals that are reached in the current task.
@@ -35,7 +35,7 @@ impl Runner {
             path.iter().position(|moment| progress.autoplayed_moves.contains(moment));
         let is_played = steps_before_first_autoplay.is_some() || progress.has_autoplayed_ending;
         let saved = SavedMission {
-            earlier_attempts: self.progress().mission_play,
+            play: self.progress().mission_play,
             goals_reached: progress.goals_reached,
             has_second_ending_early: progress.has_second_ending_early,
             moves,
@@ -47,75 +47,83 @@ impl Runner {
                 Vec::new()
             },
             goals_earning_credit: is_played.then(|| progress.goals_earning_credit()),
+            shows_win: false,
         };
-        let task_id = self.lesson.tasks[self.task_index].id.get_ref();
-        saved.write(&mut self.record, task_id);
-        self.record_credit();
+        self.record_mission(saved);
     }
 
-    /// Marks the mission as solved if the learner has made every move of the win.
-    fn record_credit(&mut self) {
+    /// Records the bookmark and the results of the current mission. A win counts if the learner has made all its moves.
+    fn record_mission(&mut self, saved: SavedMission) {
+        let task_id = self.task().id.get_ref().clone();
         if self.is_solved() && !self.has_autoplayed_ending() {
-            self.record.other_keys.insert(solved_key(self.task().id.get_ref()), true.into());
+            self.record.missions.entry(task_id.clone()).or_default().is_won = true;
+        }
+        self.record_endings(self.task_index);
+        self.record.saved_missions.insert(task_id, saved);
+    }
+
+    /// Records the endings that the learner has reached alone in the task with this index.
+    fn record_endings(&mut self, index: usize) {
+        let progress = self.progress[index].turn.as_ref().and_then(|turn| turn.attempt.mission.as_ref());
+        let (Some(mission), Some(progress)) = (self.lesson.mission(index), progress) else { return };
+        let task_id = self.lesson.tasks[index].id.get_ref();
+        for ending in MissionResult::of_endings(mission, &progress.unaided_endings).endings {
+            self.record.missions.entry(task_id.clone()).or_default().endings.insert(ending);
         }
     }
 
     /// Lets a solved mission start over the next time it is opened. The learner has read its last page.
     pub(super) fn complete_mission(&mut self) {
         if self.lesson.is_mission(self.task_index) && self.is_solved() {
-            let task_id = self.lesson.tasks[self.task_index].id.get_ref();
-            let earlier_attempts = self.progress().mission_play.saturating_add(1);
-            SavedMission { earlier_attempts, ..SavedMission::default() }.write(&mut self.record, task_id);
-            self.record_credit();
+            let play = self.progress().mission_play.saturating_add(1);
+            self.record_mission(SavedMission { play, ..SavedMission::default() });
         }
     }
 
     /// Replaces the mission and its record with a new play, which keeps only the endings that the learner reached alone.
     pub(super) fn start_mission_afresh(&mut self) {
         let (Some(mission), Some(progress)) = (self.mission(), self.mission_progress()) else { return };
-        let is_own = |ending: &usize| progress.unaided_endings.contains(ending);
-        let last_goal = mission.goals.len() - 1;
-        let has_second_ending_early = mission.allows_endings_in_any_order && is_own(&last_goal);
-        let in_order =
-            progress.reached_endings().into_iter().take_while(|ending| is_own(ending) && *ending < last_goal);
-        let saved = SavedMission {
-            earlier_attempts: self.progress().mission_play.saturating_add(1),
-            goals_reached: in_order.last().map_or(0, |goal| goal + 1),
-            has_second_ending_early,
-            unaided_endings: progress.unaided_endings.clone(),
-            ..SavedMission::default()
-        };
+        let play = self.progress().mission_play.saturating_add(1);
+        let saved = SavedMission::afresh(mission, play, progress.unaided_endings.clone());
 
         let turn = self.saved_turn(self.task_index, &saved);
         let mut turn = turn.unwrap_or_else(|| self.new_turn(self.task_index));
         turn.restore_played_moves(&saved);
         self.progress_mut().turn = Some(turn);
-        self.progress_mut().mission_play = saved.earlier_attempts;
-        saved.write(&mut self.record, self.lesson.tasks[self.task_index].id.get_ref());
+        self.progress_mut().mission_play = play;
+        self.record_mission(saved);
     }
 
-    /// Restores the missions of a record, and its counts of hints, to which this visit adds.
+    /// Restores the missions of a record.
     pub(crate) fn resume_missions(&mut self, record: &LessonRecord) {
-        self.record.hints = record.hints.clone();
-        for (index, task) in self.lesson.tasks.iter().enumerate() {
-            let Some(saved) = SavedMission::read(record, task.id.get_ref()) else { continue };
-            self.progress[index].mission_play = saved.earlier_attempts;
-            if (saved.goals_reached == 0 && !saved.has_second_ending_early) || !self.lesson.is_mission(index)
-            {
-                continue;
-            }
-
-            // Only the learner's own moves can solve a mission.
-            let unsolved = saved.goals_reached.min(task.win_conditions.len() - 1);
-            let turn = self.saved_turn(index, &saved).or_else(|| self.turn_of_solution(index, unsolved));
-            let mut turn = turn.unwrap_or_else(|| self.new_turn(index));
-            turn.restore_played_moves(&saved);
-            if turn.goals_reached() < saved.goals_reached {
-                // Otherwise the outdated record would count as further along than the next one.
-                self.progress[index].mission_play = saved.earlier_attempts.saturating_add(1);
-            }
-            self.progress[index].turn = Some(turn);
+        for index in 0..self.lesson.tasks.len() {
+            let task_id = self.lesson.tasks[index].id.get_ref();
+            let saved = record.saved_missions.get(task_id).cloned().unwrap_or_default();
+            let result = record.missions.get(task_id).cloned().unwrap_or_default();
+            self.resume_mission(index, saved, &result);
         }
+    }
+
+    /// Restores the task with this index from its bookmark and its results, if it is a mission.
+    pub(super) fn resume_mission(&mut self, index: usize, saved: SavedMission, result: &MissionResult) {
+        let Some(mission) = self.lesson.mission(index) else { return };
+        let saved = saved.with_endings_of(result, mission);
+        // Only the learner's own moves can solve a mission.
+        let unsolved = saved.goals_reached.min(mission.goals.len() - 1);
+        self.progress[index].mission_play = saved.play;
+        if saved.goals() == 0 {
+            return;
+        }
+
+        let turn = self.saved_turn(index, &saved).or_else(|| self.turn_of_solution(index, unsolved));
+        let mut turn = turn.unwrap_or_else(|| self.new_turn(index));
+        turn.restore_played_moves(&saved);
+        if turn.goals_reached() < saved.goals_reached {
+            // Otherwise this window would count as being behind the outdated bookmark.
+            self.progress[index].mission_play = saved.play.saturating_add(1);
+        }
+        self.progress[index].turn = Some(turn);
+        self.record_endings(index);
     }
 
     /// `None` if the saved moves are impossible or do not reach the saved goals.
