@@ -320,9 +320,7 @@ fn starts_won_mission_again(state: &mut State, task_id: &str) -> bool {
 
 fn has_stopped_at(state: &mut State, lesson: &Lesson, task_id: &str) -> bool {
     let name = lesson.record_name();
-    let store = store(state);
-    let task = store.lesson(&name).and_then(|record| record.task.as_deref());
-    task == Some(task_id) && store.progress().latest.as_ref() == Some(&name)
+    store(state).lesson(&name).is_some_and(|record| record.task.as_deref() == Some(task_id))
 }
 
 /// Runs a script and opens the result in the lab. If a command fails, the lab opens there and says why.
