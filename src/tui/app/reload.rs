@@ -4,10 +4,12 @@
 //! alone says what opens.
 
 use super::screens::Screen;
-use super::{State, address, lab_host, notify, own_lesson};
+use super::{State, address, lab_host, notify, own_lesson, store};
 use crate::model::Diagnostic;
 use crate::storage::journal::{Journal, JournalContents};
 use crate::teaching::lesson::runner::Bookmark;
+use crate::teaching::progress::record::Progress;
+use crate::tui::home::navigation::show_home;
 use crate::tui::lab::Lab;
 use crate::tui::lab::demo::saved::SavedPurpose;
 use crate::tui::lab::mode::Mode;
@@ -25,6 +27,8 @@ pub struct SavedTabState {
     work: Option<OpenWork>,
     /// The demo or the comparison that the last page of the lesson has opened.
     lab_after_lesson: Option<OpenLab>,
+    /// The progress, if the browser could not store it. A place must not survive without its results.
+    unsaved: Option<Progress>,
 }
 
 /// What an [address] cannot tell.
@@ -80,7 +84,9 @@ impl SavedTabState {
 
         let lab_after_lesson = state.screens.lab().filter(|lab| matches!(lab.run.mode, Mode::AfterLesson));
         let lab_after_lesson = lab_after_lesson.and_then(OpenLab::of);
-        SavedTabState { address: address::current_address(state), work, lab_after_lesson }
+        let unsaved =
+            state.progress_store.as_ref().filter(|_| !is_stored).map(|store| store.progress().clone());
+        SavedTabState { address: address::current_address(state), work, lab_after_lesson, unsaved }
     }
 
     /// Opens the screen again.
@@ -89,6 +95,10 @@ impl SavedTabState {
         let is_noted = |lab: &Lab| matches!(&self.work, Some(OpenWork::Lab(noted)) if noted.is_of(lab));
         let left_lab = state.previous_lab.take_if(|lab| is_noted(lab));
         address::close_all_screens(state);
+        if let Some(unsaved) = self.unsaved {
+            store(state).add_unsaved(unsaved);
+            show_home(state);
+        }
         if let Some(lab) = left_lab {
             return state.screens.open(Screen::Lab(lab));
         }
