@@ -6,11 +6,11 @@
 
 use super::format::Mission;
 use super::format::{Lesson, TaskKind};
-use super::record::Ending;
 use crate::model::{Event, Facts};
 use crate::sim::script::ScriptCommand;
 
 mod progress;
+pub(crate) mod result;
 pub(crate) mod saved;
 mod solution;
 pub(crate) mod solver;
@@ -58,20 +58,5 @@ impl Lesson {
         let (description, _) = values.first()?.split_once("+=")?;
         let mut deposits = (1..=facts.clients.len() + 1).map(|tens| format!("{description}+={tens}0"));
         deposits.find(|deposit| is_unused(deposit))
-    }
-}
-
-impl Mission {
-    /// The index of the last goal of each sequence of goals that one run must reach together.
-    pub(crate) fn last_goals(&self) -> impl Iterator<Item = usize> {
-        (0..self.goals.len())
-            .filter(|goal| self.goals.get(goal + 1).is_none_or(|next| next.keeps_earlier_goals))
-    }
-
-    /// Each ending with the index of its last goal, if there are several. Only a chained mission can ask for that.
-    pub(crate) fn endings(&self) -> impl Iterator<Item = (Ending, usize)> {
-        let needed = self.last_goals().count();
-        let endings = (1..).map(move |number| Ending(number, needed)).zip(self.last_goals());
-        endings.filter(move |_| self.undo_reopens_goals && needed > 1)
     }
 }

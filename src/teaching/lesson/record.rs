@@ -3,7 +3,7 @@
 //! A record has *results* and *bookmarks*. Results are sets, maxima and flags that only grow. A bookmark says where to
 //! continue, and losing one loses no result. `progress/merge.rs` has the rule for each field.
 
-use super::format::Mission;
+pub use super::mission::result::{Ending, MissionResult};
 use super::mission::saved::SavedMission;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::collections::{BTreeMap, BTreeSet};
@@ -75,35 +75,6 @@ pub struct LearnerAnswer {
     /// The keys that this version does not know, which are preserved.
     #[serde(flatten)]
     pub other_keys: toml::Table,
-}
-
-/// What the learner has achieved in a mission without a move of synod's.
-///
-/// Single goals are no results, because a first goal by hand and the others after a played one must not add up to a win.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct MissionResult {
-    /// The whole endings, if the mission has several.
-    pub endings: BTreeSet<Ending>,
-    /// Whether the mission is won. Revealing its solution does not count.
-    pub is_won: bool,
-}
-
-/// The number of an ending, counted from 1, and the number of endings that a win needs.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct Ending(pub usize, pub usize);
-
-impl MissionResult {
-    /// The result of reaching these endings, each given as the index of its last goal.
-    pub(crate) fn of_endings(mission: &Mission, last_goals: &[usize]) -> MissionResult {
-        let reached = mission.endings().filter(|(_, goal)| last_goals.contains(goal));
-        MissionResult { endings: reached.map(|(ending, _)| ending).collect(), is_won: false }
-    }
-
-    /// Whether the endings make a win.
-    pub(crate) fn has_all_endings(&self) -> bool {
-        let count = |needed| self.endings.iter().filter(|Ending(_, of)| *of == needed).count();
-        self.endings.iter().any(|Ending(_, needed)| count(*needed) >= *needed)
-    }
 }
 
 impl LearnerAnswer {

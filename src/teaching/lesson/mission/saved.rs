@@ -1,7 +1,7 @@
 //! The bookmark of a mission: the goals that were reached, together with the moves that led there.
 
+use super::result::MissionResult;
 use crate::teaching::lesson::format::Mission;
-use crate::teaching::lesson::record::MissionResult;
 use serde::{Deserialize, Serialize};
 use std::ops::Not;
 
