@@ -5,27 +5,38 @@ from __future__ import annotations
 import json
 import random
 import re
+import tomllib
 from collections.abc import Callable
+from typing import Any
 from urllib.parse import unquote_plus
 
 from browser import LAPTOP, until
 from crawl_input import HOMEWORK
 from crawl_storage import (
+    MAKE_ROOM,
     PROGRESS,
+    banner,
     export,
+    fill,
     finish,
     go_home,
     go_to,
     make_run,
+    progress_with,
     resumes,
     runs,
     second_tab,
     store,
     stored,
 )
-from reader import ENTER, MAX_REPEATS, ROOT, RUN, Reader
+from reader import ENTER, ESCAPE, MAX_REPEATS, ROOT, RUN, Reader
 
 LONG_RUN = "cluster raft nodes=3 seed=7 format=5\nstep 400\n"
+MID_WRITE, BOTH_SIDES = "raft-figure-8/mid-write", "raft-commit/both-sides"
+SURVIVES = "crash n1; settle; timeout n2; settle; request n2 x=1; settle"
+VANISHES = f"drop n1>n2,n3; {SURVIVES}"
+TWO_GOALS = "cut n1 | n2,n3; request n1 x=1"
+LAST_GOALS = "settle; timeout n3; settle; request n3 x=2; settle; heal; fire n3 heartbeat; settle"
 HEADER = "String.fromCodePoint(...shown.filter((_, at) => at % CELL === 0 && at < grid.columns * CELL))"
 
 
@@ -202,7 +213,176 @@ def stored_by_0_17(reader: Reader) -> None:
     assert "1 of" not in header(reader), "the lesson has lost its place"
 
 
+def type_all(reader: Reader, commands: str) -> None:
+    for command in commands.split("; "):
+        reader.browser.press(":", *command, ENTER)
+
+
+def records(progress: str) -> dict[str, Any]:
+    return dict(tomllib.loads(progress)["lessons"])
+
+
+def stored_record(reader: Reader, lesson: str) -> dict[str, Any]:
+    return dict(records(stored(reader)[PROGRESS])[lesson])
+
+
+def import_progress(reader: Reader, progress: str) -> None:
+    reader.drop("progress.toml", progress)
+    reader.hears("Progress imported.")
+
+
+def other_profile(reader: Reader, mission: str, commands: str, keys: str = "") -> str:
+    """The progress after these commands in a mission, and these keys. The storage is then empty again."""
+    reader.open(f"#{mission}/lab", LAPTOP)
+    type_all(reader, commands)
+    reader.browser.press(*keys)
+    progress = stored(reader)[PROGRESS]
+    store(reader, {})
+    return progress
+
+
+def endings_of_two_profiles(reader: Reader) -> None:
+    """One ending in each wins the mission."""
+    other = other_profile(reader, MID_WRITE, VANISHES)
+    reader.open(f"#{MID_WRITE}/lab", LAPTOP)
+    type_all(reader, SURVIVES)
+    import_progress(reader, other)
+    assert stored_record(reader, "raft-figure-8").get("solved-mid-write"), "the endings make no win"
+    go_to(reader, f"{MID_WRITE}/lab")
+    reader.hears("Solved!")
+
+
+def endings_of_two_tabs(reader: Reader) -> None:
+    """They win the mission, even if the storage was full when they were reached."""
+    reader.open(f"#{MID_WRITE}/lab", LAPTOP)
+    fill(reader)
+    with second_tab(reader, f"#{MID_WRITE}/lab") as switch_to:
+        for tab, ending in [(2, VANISHES), (1, SURVIVES)]:
+            switch_to(tab)
+            type_all(reader, ending)
+            reader.reads("progress will be lost")
+
+        reader.browser.run(MAKE_ROOM)
+        until(lambda: not banner(reader), "the tabs do not save when there is room")
+    assert stored_record(reader, "raft-figure-8").get("solved-mid-write"), "the endings make no win"
+
+
+def import_beside_an_open_mission(reader: Reader) -> None:
+    """The tab still saves its goals after another has imported a profile that has completed the mission."""
+    completed = other_profile(reader, BOTH_SIDES, f"{TWO_GOALS}; {LAST_GOALS}", ESCAPE + "  ")
+    assert records(completed)["raft-commit"]["mission-both-sides"]["play"] == 1, completed
+    reader.open(f"#{BOTH_SIDES}/lab", LAPTOP)
+    with second_tab(reader) as switch_to:
+        import_progress(reader, completed)
+        switch_to(1)
+        type_all(reader, TWO_GOALS)
+    reader.open(f"#{BOTH_SIDES}/lab", LAPTOP)
+    assert "n1 appends x=1" in reader.heard(), reader.heard()
+    assert stored_record(reader, "raft-commit")["solved-both-sides"]
+
+
+def answers_without_room(reader: Reader) -> None:
+    """A reload keeps the results together with the place."""
+    reader.open(size=LAPTOP)
+    fill(reader)
+    go_to(reader, "one-server/good-year")
+    reader.browser.press("1", " ")
+    finish(reader)
+    reader.reads("progress will be lost")
+    reader.reload()
+    reader.hears("Lesson complete")
+    reader.click("[Home]")
+    record = records(export(reader))["one-server"]
+    assert record["finished"] and "good-year" in record.get("answers", {}), record
+
+
+def first_answer_without_room(reader: Reader) -> None:
+    """A right answer that a tab could not store only corrects the wrong one that another has stored."""
+    wrong = '[lessons.one-server.answers.good-year]\noption = "pay-first"\nright = false\n# The end.'
+    reader.open(size=LAPTOP)
+    store(reader, {PROGRESS: f"# {'padding' * 100}\n{progress_with('quorum')}"})
+    reader.open("#one-server/good-year", LAPTOP)
+    with second_tab(reader) as switch_to:
+        switch_to(1)
+        fill(reader)
+        reader.browser.press("3", " ")
+        reader.reads("progress will be lost")
+        switch_to(2)
+        text = progress_with("one-server").replace("# The end.", wrong)
+        # Without the padding, there is room for both.
+        reader.browser.run(f"localStorage['{PROGRESS}'] = {json.dumps(text)}")
+        until(lambda: "guess" in stored(reader)[PROGRESS], "the first tab does not save")
+    answer = stored_record(reader, "one-server")["answers"]["good-year"]
+    assert not answer["right"] and answer["corrected"], answer
+
+
+def known_after_a_mission(reader: Reader) -> None:
+    """A mission from a link does not begin a lesson that the placement test has skipped."""
+    reader.open(size=LAPTOP)
+    import_progress(reader, json.dumps({"lessons": {"raft-figure-8": {"known": True}}}))
+    reader.reload()
+    known = reader.heard()
+
+    with second_tab(reader, f"#{BOTH_SIDES}/lab"):
+        type_all(reader, f"{TWO_GOALS}; {LAST_GOALS}")
+        reader.hears("Solved!")
+    reader.reload()
+    assert reader.heard() == known, f"{known}\nhas become\n{reader.heard()}"
+
+
+def address_of_a_lessons_mission(reader: Reader) -> None:
+    """It reopens the mission within its lesson, although another tab has become the place in the course."""
+    reader.open("#raft-commit", LAPTOP)
+    for _ in range(MAX_REPEATS):
+        if reader.find_button("Play in the lab"):
+            break
+        reader.browser.press("next")
+    reader.click("[Play in the lab]")
+    type_all(reader, TWO_GOALS)
+    reader.has_address(f"^{BOTH_SIDES}/lab$")
+    with second_tab(reader, "#quorum"):
+        reader.browser.press(" ")
+
+    reader.open(f"#{BOTH_SIDES}/lab", LAPTOP)
+    type_all(reader, LAST_GOALS)
+    reader.hears("Solved!")
+    reader.browser.press(ESCAPE, " ", " ")
+    reader.open("#raft-commit", LAPTOP)
+    assert not reader.find_button("Play in the lab"), "the lesson asks for the mission again"
+
+
+def json_that_is_no_progress(reader: Reader) -> None:
+    reader.open(size=LAPTOP)
+    before = reader.heard()
+    reader.drop("package.json", '{"name":"x","version":"1.0.0"}')
+    until(lambda: reader.heard() != before, "the page says nothing")
+    assert "imported" not in reader.heard() and PROGRESS not in stored(reader), reader.heard()
+
+
+def stored_by_0_18(reader: Reader) -> None:
+    """What that version has stored opens whole, and its ending counts beside one that it has exported."""
+    fixture = ROOT / "tests/fixtures/v0.18.0"
+    old = json.loads((fixture / "browser-storage.json").read_text(encoding="utf-8"))
+    reader.open(size=LAPTOP)
+    store(reader, old)
+    reader.reload()
+    assert reader.browser.run("({ ...localStorage })") == old
+
+    expected = records(old[PROGRESS])
+    expected["raft-figure-8"]["endings-mid-write"] = [[1, 2]]
+    assert records(export(reader)) == expected
+    resumes(reader, "seed=7 ")
+    for mission, goal in [(BOTH_SIDES, "Goal 3/4"), (MID_WRITE, "one ending"), ("paxos-four-messages/one-down", "synod played a move")]:
+        go_to(reader, f"{mission}/lab")
+        reader.hears(goal)
+
+    import_progress(reader, (fixture / "laptop.toml").read_text(encoding="utf-8"))
+    assert stored_record(reader, "raft-figure-8")["solved-mid-write"]
+
+
 TESTS: list[Callable[[Reader], None]] = [
     reload_in_a_long_run, reload_while_playing, reload_in_a_lessons_mission, reload_in_a_finished_lesson, reload_in_a_large_lesson,
-    runs_before_a_new_one, stored_by_0_17,
+    runs_before_a_new_one, stored_by_0_17, endings_of_two_profiles, endings_of_two_tabs, import_beside_an_open_mission,
+    answers_without_room, first_answer_without_room, known_after_a_mission, address_of_a_lessons_mission, json_that_is_no_progress,
+    stored_by_0_18,
 ]

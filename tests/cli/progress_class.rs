@@ -209,7 +209,7 @@ fn with_files(files: &[(&str, &str)]) -> Place {
 }
 
 #[test]
-fn every_progress_file_of_a_student_is_merged_and_the_earliest_has_the_first_answer() {
+fn every_progress_file_of_a_student_is_merged_and_a_right_first_answer_wins() {
     let first = progress(&[("kill-a-leader", true, &[("one-back", "any", false)])]);
     let later =
         progress(&[("kill-a-leader", true, &[("one-back", "old-leader", true)]), ("quorum", true, &[])]);
@@ -220,7 +220,7 @@ fn every_progress_file_of_a_student_is_merged_and_the_earliest_has_the_first_ans
     for [first_file, later_file] in [
         ["bob-week1.toml", "bob-week2.toml"],
         ["week1/progress.toml", "week2/progress.toml"],
-        ["week9.toml", "Week10.toml"],
+        ["week2.toml", "week1.toml"],
         ["week9/a/b/c/progress.toml", "week10/progress.toml"],
         ["progress.toml", "a.toml"],
         ["progress.toml", "laptop/progress.toml"],
@@ -242,7 +242,7 @@ fn every_progress_file_of_a_student_is_merged_and_the_earliest_has_the_first_ans
         ]);
         let bob = &as_json(&place, &[])["students"][0];
         let figures = ["finished", "right", "corrected", "error"].map(|name| &bob[name]);
-        assert_eq!(json!(figures), json!([2, 0, 1, null]), "{first_file}");
+        assert_eq!(json!(figures), json!([2, 1, 0, null]), "{first_file}");
     }
 }
 
@@ -309,7 +309,7 @@ fn guesses_count_in_no_format_and_are_marked_among_the_missed_questions() {
         ("quorum", true, &[]),
     ]);
     let guess = ann.lessons.get_mut("one-decides").unwrap().answers.get_mut("mended").unwrap();
-    guess.other_keys.insert("corrected".into(), true.into());
+    guess.corrected = true;
     let place = with_ann(&ann);
 
     let json = as_json(&place, &[]);
@@ -356,11 +356,8 @@ fn lessons_takes_every_id_that_the_report_prints() {
 #[test]
 fn a_lesson_whose_mission_was_solved_alone_is_begun() {
     let mut ann = Progress::default();
-    ann.lessons
-        .entry("own/lesson".into())
-        .or_default()
-        .other_keys
-        .insert("solved-depose".into(), true.into());
+    ann.lessons.entry("own/lesson".into()).or_default().missions.entry("depose".into()).or_default().is_won =
+        true;
     let lesson = &as_json(&with_ann(&ann), &[])["students"][0]["lessons"][0];
     assert_eq!(json!([lesson["solved"], lesson["status"]]), json!([1, "begun"]));
 }

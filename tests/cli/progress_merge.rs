@@ -4,11 +4,13 @@ use crate::common::program::isolated_command;
 use crate::common::tier::by_tier;
 use crossterm::event::{KeyCode, KeyEvent};
 use proptest::prelude::*;
+use std::collections::BTreeMap;
 use std::path::Path;
 use std::process::Output;
 use std::sync::Arc;
 use synod::i18n::Language;
 use synod::storage::settings::Settings;
+use synod::teaching::lesson::record::{Ending, MissionResult};
 use synod::teaching::lesson::{Lesson, Runner, library};
 use synod::teaching::practice::{Mastery, MasteryByRule};
 use synod::teaching::progress::record::{LessonRecord, Progress};
@@ -59,8 +61,7 @@ proptest! {
             expected.task = Some(id(furthest));
             expected.finished |= finished;
             expected.fewest_events = Some(expected.fewest_events.unwrap_or(best).min(best));
-            let seen = expected.hints.entry(id(task)).or_default();
-            *seen = hints.max(*seen);
+            *expected.hints.entry(id(task)).or_default() += hints;
             expected.set_answer(&id(task), "a", true);
             let file = stored(folder.path());
             prop_assert_eq!(&file.lessons[LESSON], &expected);
@@ -71,21 +72,55 @@ proptest! {
 const RULE: &str = "terms";
 const TASKS: [&str; 3] = ["one", "two", "three"];
 
+/// The endings may come from two versions of a mission, which need two and three of them.
+fn any_mission() -> impl Strategy<Value = MissionResult> {
+    let ending =
+        (2..4usize).prop_flat_map(|needed| (1..=needed).prop_map(move |number| Ending(number, needed)));
+    (ending, prop::bool::weighted(0.1))
+        .prop_map(|(ending, is_won)| MissionResult { endings: [ending].into(), is_won })
+}
+
 fn any_record() -> impl Strategy<Value = LessonRecord> {
-    let task = (any::<bool>(), prop::option::of(prop::sample::select(&["right", "wrong", "also-wrong"][..])));
-    (any::<bool>(), prop::array::uniform3(task)).prop_map(|(finished, tasks)| {
-        let mut record = LessonRecord { finished, ..LessonRecord::default() };
-        for (task, (is_solved, option)) in TASKS.into_iter().zip(tasks) {
-            if is_solved {
-                record.other_keys.insert(format!("solved-{task}"), true.into());
-                record.other_keys.insert(format!("exercise-{task}"), true.into());
+    let answer = (prop::sample::select(&["right", "wrong", "also-wrong"][..]), any::<(bool, Option<bool>)>());
+    let task = (any::<[bool; 2]>(), 0..3usize, prop::option::of(answer), prop::option::of(any_mission()));
+    let lesson = (any::<[bool; 3]>(), prop::option::of(1..4u64));
+
+    (lesson, prop::array::uniform3(task)).prop_map(
+        |(([finished, known_from_test, has_list], fewest_events), tasks)| {
+            let offered = has_list.then(Vec::new);
+            let mut record =
+                LessonRecord { finished, known_from_test, fewest_events, offered, ..Default::default() };
+            for (task, ([is_solved, is_offered], hints, answer, mission)) in TASKS.into_iter().zip(tasks) {
+                record.exercises.extend(is_solved.then(|| task.into()));
+                record.offered.iter_mut().filter(|_| is_offered).for_each(|ids| ids.push(task.into()));
+                record.hints.extend((hints > 0).then(|| (task.into(), hints)));
+                record.missions.extend(mission.map(|mission| (task.into(), mission)));
+                if let Some((option, (is_corrected, is_guess))) = answer {
+                    record.set_answer(task, option, option == "right");
+                    let answer = record.answers.get_mut(task).unwrap();
+                    (answer.corrected, answer.was_unscored_guess) = (is_corrected && !answer.right, is_guess);
+                }
             }
-            if let Some(option) = option {
-                record.set_answer(task, option, option == "right");
-            }
-        }
-        record
-    })
+            record
+        },
+    )
+}
+
+fn merged(receiver: &Progress, giver: &Progress) -> Progress {
+    let mut merged = receiver.clone();
+    merged.merge(giver.clone());
+    merged
+}
+
+/// The records without their bookmarks.
+fn results(progress: &Progress) -> BTreeMap<String, LessonRecord> {
+    let mut lessons = progress.lessons.clone();
+    for record in lessons.values_mut() {
+        record.task = None;
+        record.saved_missions.clear();
+        record.offered.iter_mut().for_each(|ids| ids.sort());
+    }
+    lessons
 }
 
 /// The result of some answers about a rule with two traps, each with its day.
@@ -106,10 +141,10 @@ fn any_practice() -> impl Strategy<Value = MasteryByRule> {
 fn any_progress() -> impl Strategy<Value = Progress> {
     let names = prop::sample::select(&[LESSON, "own/a-title"][..]).prop_map(String::from);
     (prop::collection::btree_map(names, any_record(), 0..3), any_practice()).prop_map(
-        |(lessons, practice)| {
-            let mut progress = Progress { lessons, ..Progress::default() };
-            progress.other_keys.insert("practice".into(), toml::Value::try_from(practice).unwrap());
-            progress
+        |(lessons, practice)| Progress {
+            lessons,
+            practice: toml::Value::try_from(practice).ok(),
+            ..Progress::default()
         },
     )
 }
@@ -122,6 +157,19 @@ fn ends_mastery(copy: &Mastery, mastered: &Mastery) -> bool {
 proptest! {
     #![proptest_config(ProptestConfig { cases: by_tier(300, 20_000), failure_persistence: None, ..ProptestConfig::default() })]
 
+    #[test]
+    fn the_merge_is_commutative_associative_and_idempotent_on_results([a, b, c] in prop::array::uniform3(any_progress())) {
+        let both = merged(&a, &b);
+        prop_assert_eq!(results(&both), results(&merged(&b, &a)));
+        prop_assert_eq!(results(&merged(&both, &c)), results(&merged(&a, &merged(&b, &c))));
+        prop_assert_eq!(results(&merged(&a, &a)), results(&a));
+        prop_assert_eq!(&merged(&both, &b).lessons, &both.lessons);
+
+        let stored = Progress::parse(&both.to_toml()).unwrap();
+        prop_assert_eq!(&stored.lessons, &both.lessons);
+        prop_assert!(stored.other_keys.is_empty() && stored.lessons.values().all(|record| record.other_keys.is_empty()));
+    }
+
     /// Each step merges one of the remaining copies into another, so every order and grouping occurs.
     #[test]
     fn no_order_of_merging_loses_a_result(
@@ -131,24 +179,33 @@ proptest! {
         let mut remaining = copies.clone();
         for [giver, receiver] in &order[..copies.len() - 1] {
             let given = remaining.remove(giver.index(remaining.len()));
-            let receiver = receiver.get_mut(&mut remaining);
-            let before = receiver.clone();
-            receiver.merge(given);
-
-            for (name, record) in &before.lessons {
-                for (task, first) in &record.answers {
-                    let kept = &receiver.lessons[name].answers[task];
-                    prop_assert_eq!((&kept.option, kept.right), (&first.option, first.right));
-                }
-            }
+            receiver.get_mut(&mut remaining).merge(given);
         }
 
         let merged = &remaining[0];
         for (name, record) in copies.iter().flat_map(|copy| &copy.lessons) {
             let kept = &merged.lessons[name];
             prop_assert!(kept.finished || !record.finished);
-            prop_assert!(record.other_keys.iter().all(|(mark, value)| kept.other_keys.get(mark) == Some(value)));
-            prop_assert!(record.answers.keys().all(|task| kept.answers.contains_key(task)));
+            prop_assert!(kept.exercises.is_superset(&record.exercises));
+            for (task, mission) in &record.missions {
+                let kept = &kept.missions[task];
+                prop_assert!(kept.is_won >= mission.is_won && kept.endings.is_superset(&mission.endings));
+            }
+            prop_assert!(record.answers.iter().all(|(task, answer)| kept.answers[task].right >= answer.right));
+        }
+
+        // Nothing is gained that no copy has earned.
+        for (name, kept) in &merged.lessons {
+            let records = copies.iter().filter_map(|copy| copy.lessons.get(name));
+            for (task, _) in kept.answers.iter().filter(|(_, answer)| answer.right) {
+                prop_assert!(records.clone().any(|record| record.answers.get(task).is_some_and(|answer| answer.right)));
+            }
+            for (task, mission) in &kept.missions {
+                let parts = records.clone().filter_map(|record| record.missions.get(task));
+                let has = |ending| parts.clone().any(|part| part.endings.contains(&ending));
+                let has_all = (2..4).any(|needed| (1..=needed).all(|number| has(Ending(number, needed))));
+                prop_assert_eq!(mission.is_won, has_all || parts.clone().any(|part| part.is_won));
+            }
         }
 
         for (rule, kept) in &merged.practice_mastery().rules {
@@ -303,8 +360,8 @@ fn goals_that_were_reached_by_hand_outlast_a_play_without_credit() {
             [[by_hand.clone(), with_mission(other)], [with_mission(other), by_hand.clone()]]
         {
             receiver.merge(giver);
-            let mission = &receiver.lessons["raft-commit"].other_keys["mission-both-sides"];
-            assert_eq!(mission["reached"].as_integer(), Some(reached), "{other}");
+            let mission = &receiver.lessons["raft-commit"].saved_missions["both-sides"];
+            assert_eq!(mission.goals_reached, reached, "{other}");
         }
     }
 }

@@ -35,7 +35,7 @@ fn after_week_1(has_hashes: bool) -> (Place, LessonRecord) {
     let record = lessons.get_mut("my-own/week-1").unwrap();
     record.finished = true;
     if !has_hashes {
-        record.other_keys.remove("task_hashes").unwrap();
+        record.task_hashes.take().unwrap();
     }
 
     let record = record.clone();

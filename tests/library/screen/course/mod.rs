@@ -23,6 +23,7 @@ mod page_subject;
 mod pages;
 mod placement;
 mod progress;
+mod results;
 mod rewind;
 pub mod shared_keys;
 mod shown_parts;

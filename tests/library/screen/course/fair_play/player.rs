@@ -163,10 +163,7 @@ impl Player {
         if self.page().is_task_solved() {
             self.outcome.is_won = true;
             let runner = &self.page().runner;
-            let has_credit = runner
-                .progress_record()
-                .other_keys
-                .contains_key(&format!("exercise-{}", runner.task().id.get_ref()));
+            let has_credit = runner.progress_record().exercises.contains(runner.task().id.get_ref());
             self.require(Rule::ComputedHint, has_credit, "the win earns no credit");
             self.read_on();
         }

@@ -2,6 +2,7 @@
 
 use super::{HOMEWORK, Homework, Student};
 use crate::common::tier::by_tier;
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use synod::i18n::Language;
 use synod::teaching::lesson::Runner;
@@ -27,6 +28,10 @@ fn record(progress: &Progress, homework: &Homework) -> Table {
     let mut table = Table::try_from(record).unwrap();
     if let Some(Value::Array(ids)) = table.get_mut("offered") {
         ids.sort_by_key(Value::to_string);
+    }
+    // An import begins a new play.
+    for (_, mission) in table.iter_mut().filter(|(key, _)| key.starts_with("mission-")) {
+        mission["play"] = 0.into();
     }
     table
 }
@@ -55,11 +60,12 @@ fn largest_by<K: Ord>(values: [&Value; 2], key: impl Fn(&Value) -> K) -> Value {
     values.into_iter().max_by_key(|value| key(value)).unwrap().clone()
 }
 
-/// The first answer stays, and a right one in the other copy corrects it.
-fn first_answer(first: &Value, second: &Value) -> Value {
-    let is_right = |answer: &Value| answer["right"].as_bool().unwrap();
-    let mut answer = table(first).clone();
-    if !is_right(first) && (is_right(second) || second.get("corrected").is_some()) {
+/// A right first answer wins. Of two wrong ones, that with the earlier id stays, and is corrected if either was.
+fn first_answer(one: &Value, other: &Value) -> Value {
+    let kept =
+        largest_by([one, other], |answer| (answer["right"].as_bool(), Reverse(answer["option"].to_string())));
+    let mut answer = table(&kept).clone();
+    if kept["right"] == false.into() && [one, other].iter().any(|answer| answer.get("corrected").is_some()) {
         answer.insert("corrected".into(), true.into());
     }
     answer.into()
@@ -86,15 +92,7 @@ fn expected(homework: &Homework, first: &Table, second: &Table, actual: &Table) 
             one.clone()
         }
         // The goals and the moves belong together. The resumed lesson shows whether they are the better ones.
-        "mission" => {
-            let last_play = largest_by([&one["play"], &other["play"]], Value::as_integer);
-            let [one, other] = [one, other].map(|mission| {
-                let mut mission = mission.clone();
-                mission["play"] = last_play.clone();
-                mission
-            });
-            if actual[key] == one { one } else { other }
-        }
+        "mission" => largest_by([one, other], |mission| *mission == actual[key]),
         _ => panic!("say here which `{key}` is the better one"),
     });
 
@@ -127,9 +125,10 @@ fn check_merge(one: &Student, other: &Student) -> Vec<String> {
         assert_eq!(ab, expected(homework, &a, &b, &ab), "{story}");
         assert_eq!(ba, expected(homework, &b, &a, &ba), "{story}");
 
-        // Only the first answers depend on the order.
-        ab.remove("answers");
-        ba.remove("answers");
+        // Of two bookmarks with as many goals, the receiver's stays.
+        for record in [&mut ab, &mut ba] {
+            record.remove(&format!("mission-{}", homework.mission));
+        }
         assert_eq!(ab, ba, "{story}");
 
         let own_goals = one.notebooks[lesson].open_goals.max(other.notebooks[lesson].open_goals);
