@@ -69,6 +69,7 @@ mod settings;
 mod slow_servers;
 mod state_folder;
 mod state_of_0_17;
+mod state_of_0_18;
 mod storage;
 mod terminal;
 mod terminal_restore;
