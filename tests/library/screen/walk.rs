@@ -38,6 +38,7 @@ mod phases;
 mod rounds;
 mod rule;
 mod status;
+pub mod steadiness;
 pub mod sweep;
 mod tracker;
 mod trail;

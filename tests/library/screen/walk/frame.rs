@@ -2,6 +2,7 @@
 //!
 //! What a step changed is read from the node's state before and after it, and never from an account or an overview.
 
+use super::steadiness::{Footer, KeyPress};
 use crate::screen::course::fair_play::player::has_words_of;
 use crate::screen::harness::{App, lab, rows, unframed};
 use ratatui::buffer::{Buffer, CellWidth};
@@ -56,6 +57,10 @@ pub struct Frame<'a> {
     pub before: &'a Shown,
     /// The sentence that is printed in bold, if the words are visible.
     pub outcome: Option<UiText>,
+    /// The key that has led here, unless playback has.
+    pub key: Option<&'a KeyPress>,
+    /// The footer of the screen that was checked last.
+    pub earlier_footer: Option<&'a Footer>,
 }
 
 pub fn is_refusal(message: &dyn AnyEnvelope) -> bool {
@@ -215,7 +220,7 @@ impl<'a> Frame<'a> {
             .collect();
         let is_bold = |text: &UiText| bold.starts_with(&app.catalog().format(text).replace(' ', ""));
         let outcome = lab.run.explanation_texts().into_iter().find(is_bold);
-        Frame { app, lab, layout, buffer, steps: &run.steps, before, outcome }
+        Frame { app, lab, layout, buffer, steps: &run.steps, before, outcome, key: None, earlier_footer: None }
     }
 
     pub fn step(&self, number: u64) -> &'a RawStep {

@@ -5,7 +5,7 @@
 
 use super::frame::Frame;
 use super::{
-    accounting, algorithm, ballots, endings, hints, omissions, rounds, status, tracker, trail, words,
+    accounting, algorithm, ballots, endings, hints, omissions, rounds, status, steadiness, tracker, trail, words,
 };
 use crate::common::seeds::Kind;
 
@@ -68,6 +68,7 @@ pub fn chosen() -> impl Iterator<Item = &'static Rule> {
         ballots::RULES,
         status::RULES,
         hints::RULES,
+        steadiness::RULES,
     ]
     .into_iter()
     .flatten();

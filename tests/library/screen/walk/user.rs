@@ -2,9 +2,10 @@
 
 use super::findings::{Example, Findings};
 use super::frame::{Frame, RawRun, Shown};
+use super::steadiness::{Footer, KeyPress};
 use super::{MOVES_AFTER_FAULT, Setting, rule};
 use crate::common::seeds::Kind;
-use crate::screen::driver::{menu, press_without_frames};
+use crate::screen::driver::{menu, parse, press_without_frames, send};
 use crate::screen::harness::{App, lab, new_state, render};
 use crate::screen::words::tour::keys_in;
 use std::time::Duration;
@@ -34,6 +35,8 @@ pub struct User {
     run: RawRun,
     /// What was shown before each key that has moved the run.
     earlier: Vec<Shown>,
+    last_key: Option<KeyPress>,
+    last_footer: Option<Footer>,
 }
 
 impl Fault {
@@ -55,7 +58,7 @@ fn still_app(size: (u16, u16), language: Language) -> App {
 impl User {
     pub fn of(app: App) -> User {
         let run = RawRun::new(lab(&app).run.session().history());
-        User { app, keys: Vec::new(), findings: Findings::default(), run, earlier: Vec::new() }
+        User { app, keys: Vec::new(), findings: Findings::default(), run, earlier: Vec::new(), last_key: None, last_footer: None }
     }
 
     pub fn in_lab(session: Session, size: (u16, u16), language: Language) -> User {
@@ -75,7 +78,10 @@ impl User {
     /// Presses keys that change the run at most once. Returns whether they did.
     pub fn press(&mut self, keys: &str) -> bool {
         let before = Shown::by(lab(&self.app));
-        press_without_frames(&mut self.app, keys);
+        for input in parse(keys) {
+            self.last_key = KeyPress::of(input, &self.app);
+            send(&mut self.app, input);
+        }
         self.keys.push(keys.into());
         if self.app.screens.overlay().is_some() {
             press_without_frames(&mut self.app, "enter");
@@ -113,6 +119,7 @@ impl User {
     }
 
     fn check(&mut self, known_fault: Option<&'static str>) {
+        let key = self.last_key.take();
         // Even without a screen to check, the second cluster must notice an undo.
         self.run.follow(lab(&self.app).run.session().history());
 
@@ -124,7 +131,13 @@ impl User {
         };
         let Some(before) = self.earlier.iter().rfind(|shown| !is_interruption(shown)) else { return };
         let buffer = render(&mut self.app);
-        let frame = Frame::new(&self.app, buffer, &self.run, before);
+        let earlier_footer = self.last_footer.take();
+        let frame = Frame {
+            key: key.as_ref(),
+            earlier_footer: earlier_footer.as_ref(),
+            ..Frame::new(&self.app, buffer, &self.run, before)
+        };
+        self.last_footer = Some(Footer::of(&frame));
 
         let protocol = frame.lab.run.facts().profile.name;
         let mut faults = Vec::from_iter(known_fault.map(|fault| (fault, Kind::False)));
