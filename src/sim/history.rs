@@ -105,6 +105,7 @@ pub struct History {
     keyframes: BTreeMap<MomentId, Box<dyn Simulation>>,
     /// The activity of each node at the start.
     initial_activities: Activities,
+    initial_leader: Option<NodeId>,
     /// The cluster at the current moment.
     present: Box<dyn Simulation>,
     cursor: MomentId,
@@ -128,6 +129,7 @@ impl History {
             branch_indexes: BTreeMap::from([(MAIN_BRANCH_NAME.into(), MAIN_BRANCH)]),
             keyframes: BTreeMap::from([(START, present.fork())]),
             initial_activities: timeline::activities(&*present),
+            initial_leader: timeline::newest_to_lead(&*present),
             present,
             cursor: START,
             branch: MAIN_BRANCH,

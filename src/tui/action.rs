@@ -1,6 +1,6 @@
 //! Everything that a key or a click can do, as values. [`update`](crate::tui::app::update) performs them.
 
-use crate::model::{InjectedBug, NodeId, UiText};
+use crate::model::{InjectedBug, MessageId, NodeId, UiText};
 use crate::session::OtherRun;
 use crate::session::situations::Situation;
 use crate::sim::script::ScriptCommand;
@@ -128,6 +128,8 @@ pub enum LabCommand {
     Refuse(UiText),
     /// Deliver a message, even one that is held, or fire a timer.
     DeliverOrFire(Target),
+    /// Let a message arrive as it would in its phase: the network may delay it or lose it.
+    PlayArrival(MessageId),
     /// Leave a solved exercise or mission for the next page of its lesson.
     ContinueLesson,
     NextPhase,
@@ -166,6 +168,8 @@ pub enum LabCommand {
     PlayBugDemo(&'static InjectedBug),
     /// Open a new lab of the protocol with this name, with the menu of its featured bugs.
     OpenBugMenuOf(&'static str),
+    /// Open that menu again, as `esc` does in a lab that it has led to.
+    ReturnToBugList,
     /// Run to the next important change.
     RunToImportantChange,
     /// Run event by event, or stop.

@@ -116,7 +116,7 @@ fn a_huge_window_is_only_partly_filled() {
     );
     let mut terminal = Terminal::of("sh", state.path(), &["-c", &start], &[]);
     // The parser has 36 rows: lower ones appear in the last one.
-    terminal.wait_for("space step");
+    terminal.wait_for("u undo");
     terminal.quit();
 }
 
@@ -324,7 +324,7 @@ fn a_panic_in_the_background_ends_the_program() {
     let name = "terminal_restore::a_panic_in_the_background_ends_the_program";
     let (arguments, inside) = (["--exact", name, "--nocapture"], [(INSIDE, signal.to_str().unwrap())]);
     let mut terminal = Terminal::of(&program.to_string_lossy(), state.path(), &arguments, &inside);
-    terminal.wait_for("space step");
+    terminal.wait_for("u undo");
     terminal.get("2k", "n2 crashes");
     std::fs::write(&signal, "").unwrap();
     assert_eq!(terminal.end(), 101);

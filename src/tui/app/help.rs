@@ -8,9 +8,10 @@ use super::screen_keys::{help_keys, key_label, screen_binding};
 use super::screens::Screen;
 use crate::model::Facts;
 use crate::tui::action::{Binding, UiCommand, bind};
+use crate::tui::footer_key::{FooterKey, FooterKeys};
 use crate::tui::lab::context::Context;
 use crate::tui::lab::layout::LabLayout;
-use crate::tui::lab::{Lab, footer, picture::marks};
+use crate::tui::lab::{self, Lab, picture::marks};
 use crate::tui::list::{selection_delta, step_clamped};
 use crate::tui::terminal::{IN_BROWSER, KeyCode};
 use crate::tui::widgets::frame::WINDOW_FRAME;
@@ -46,10 +47,11 @@ pub(super) fn binding(state: &State, code: KeyCode) -> Option<Binding> {
     }
 }
 
-/// The keys for the footer. On the last page, `?` would only repeat `esc`.
-pub(super) fn footer_keys(state: &State) -> Vec<&'static str> {
-    let has_more = state.screens.help_page().is_some_and(|page| page + 1 < page_count(state));
-    if has_more { vec!["?", "↑↓"] } else { vec!["esc", "↑↓"] }
+pub(super) fn footer_keys(state: &State) -> FooterKeys {
+    let count = page_count(state);
+    let has_more = state.screens.help_page().is_some_and(|page| page + 1 < count);
+    let paging = [FooterKey::new("?", "keys.rest").only_if(has_more), FooterKey::as_bound("↑↓")];
+    FooterKeys::of_window(paging.into_iter().filter(|_| count > 1))
 }
 
 /// The number of pages of the current screen's help.
@@ -86,7 +88,7 @@ pub(super) fn key_rows(state: &State) -> Vec<HelpRow> {
 
 fn lab_rows(state: &State, lab: &Lab, is_short: bool) -> Vec<HelpRow> {
     let cx = Context { theme: state.theme, catalog: &state.catalog_with_node_names(), lab };
-    let mut rows = footer::help_rows(is_short, |key| screen_binding(state, key), cx);
+    let mut rows = lab::help::rows(is_short, |key| screen_binding(state, key), cx);
     rows.extend(toolbar_row(state));
     rows
 }

@@ -5,7 +5,7 @@ use super::screens::Screen;
 use crate::tui::action::{Binding, LabCommand, UiCommand, bind};
 use crate::tui::home::keys::home_binding;
 use crate::tui::lab::Lab;
-use crate::tui::lab::keys::{self, ARROWS_AND_DIGITS_LABEL, DIGITS_LABEL, Key};
+use crate::tui::lab::keys::{self, Key};
 use crate::tui::lesson::keys::lesson_binding;
 use crate::tui::practice::keys::practice_binding;
 use crate::tui::terminal::{IN_BROWSER, KeyCode, KeyEvent, KeyModifiers};
@@ -132,7 +132,13 @@ fn in_lab(state: &State, key: KeyEvent) -> Option<Binding> {
         return in_lab(state, KeyCode::Char('g').into());
     }
     if key.code == KeyCode::Esc {
-        return bind(close_label(state, lab), UiCommand::Close);
+        return if lab.is_anything_open() || lab.shows_command_error() {
+            bind("keys.close", UiCommand::Close)
+        } else if lab.returns_to_bug_list() {
+            bind(leave_lab_label(state, lab), LabCommand::ReturnToBugList.into())
+        } else {
+            bind(leave_lab_label(state, lab), UiCommand::Close)
+        };
     }
 
     let (action, Ok(command)) = keys::resolve(lab, key)? else { return None };
@@ -143,11 +149,8 @@ fn in_lab(state: &State, key: KeyEvent) -> Option<Binding> {
     Some((keys::action_label(lab, action), command))
 }
 
-/// The label of `esc` in the lab. It closes something, or else returns to the screen that the lab was opened from.
-fn close_label(state: &State, lab: &Lab) -> &'static str {
-    if lab.is_anything_open() || lab.shows_command_error() {
-        return "keys.close";
-    }
+/// The label of `esc` in the lab, once nothing is open. It returns to where the lab was opened from.
+pub(super) fn leave_lab_label(state: &State, lab: &Lab) -> &'static str {
     match state.screens.below_lab() {
         Screen::Lesson(_) if lab.run.mode.mission().is_some() && !lab.run.mode.has_open_goal() => {
             "mission.continue"
@@ -157,6 +160,7 @@ fn close_label(state: &State, lab: &Lab) -> &'static str {
         Screen::Practice(_) => "keys.close",
         Screen::Tradeoffs(_) => "tradeoffs.key-return",
         _ if lab.run.mode.is_fact_check() => "article.key-return",
+        _ if lab.returns_to_bug_list() => "keys.return",
         _ => state.home.leave_lab_label_key(lab),
     }
 }
@@ -183,9 +187,6 @@ pub(super) fn key_label(state: &State, code: KeyCode, label: &str) -> String {
             Some(last) => format!("1-{last}"),
             None => String::from("1"),
         },
-        KeyCode::Down if label == ARROWS_AND_DIGITS_LABEL => {
-            label.replace(DIGITS_LABEL, &key_label(state, KeyCode::Char('1'), DIGITS_LABEL))
-        }
         KeyCode::Down if label == "↓" && is_bound(state, KeyCode::Up) => String::from("↑↓"),
         _ => String::from(label),
     }

@@ -1,8 +1,9 @@
 //! The keys of the home screen.
 
-use super::HomeItem;
+use super::{HomeItem, MODEL_ANSWERS_SECTION, STATEMENTS_SECTION};
 use crate::tui::action::{Binding, UiCommand, bind};
 use crate::tui::app::State;
+use crate::tui::footer_key::{FooterKey, FooterKeys};
 use crate::tui::list;
 use crate::tui::terminal::{IN_BROWSER, KeyCode};
 
@@ -45,6 +46,30 @@ pub(crate) fn home_binding(state: &State, code: KeyCode) -> Option<Binding> {
         _ if home.is_without_runs() => None,
         _ => list::binding(code),
     }
+}
+
+pub(crate) fn footer_keys(state: &State) -> FooterKeys {
+    let home = &state.home;
+    let enter = FooterKey::varying("enter", ["keys.open", "keys.begin"]);
+    let arrows = FooterKey::new("↑↓", "keys.choose");
+    if home.search.is_some() {
+        return FooterKeys::of_window([enter.or("keys.lesson"), arrows]);
+    }
+
+    let has_text = home.course_page().is_some()
+        || matches!(home.open_section_name, Some(STATEMENTS_SECTION | MODEL_ANSWERS_SECTION));
+    let mut keys = vec![FooterKey::as_bound("1-9")];
+    if has_text {
+        keys.extend([
+            enter.or("keys.lesson").or("keys.answer"),
+            FooterKey::new("space", "keys.rest").only_if(state.hit_map.has_more_text()),
+        ]);
+    } else {
+        keys.push(enter);
+    }
+    keys.extend((!home.is_without_runs()).then_some(arrows));
+    keys.extend(["esc", "/", "q", "O", "S"].map(FooterKey::as_bound));
+    FooterKeys::new(keys)
 }
 
 /// Whether the fact-check waits for an answer, and the learner has selected nothing else.

@@ -3,14 +3,14 @@
 use super::{Phase, Practice, PracticeMode};
 use crate::tui::action::{Binding, UiCommand, bind, digit_index};
 use crate::tui::app::State;
+use crate::tui::footer_key::{FooterKey, FooterKeys};
 use crate::tui::list;
 use crate::tui::terminal::KeyCode;
 
 pub(crate) fn practice_binding(state: &State, practice: &Practice, code: KeyCode) -> Option<Binding> {
     match code {
         KeyCode::Esc if practice.is_animating() => bind("keys.skip-animation", UiCommand::Close),
-        KeyCode::Esc if state.paused_lesson.is_some() => bind("keys.to-lesson", UiCommand::Close),
-        KeyCode::Esc => bind(state.home.leave_practice_label_key(), UiCommand::Close),
+        KeyCode::Esc => bind(leave_label(state), UiCommand::Close),
         KeyCode::Char(' ') | KeyCode::Enter | KeyCode::PageDown if state.hit_map.has_more_text() => {
             bind("keys.rest", UiCommand::ScrollDown)
         }
@@ -32,6 +32,29 @@ pub(crate) fn practice_binding(state: &State, practice: &Practice, code: KeyCode
         _ if practice.is_asking() => list::binding(code),
         _ => None,
     }
+}
+
+/// A question is one mode, and each kind of page that follows an answer is another.
+pub(crate) fn footer_keys(state: &State, practice: &Practice) -> FooterKeys {
+    let go_on =
+        if practice.is_asking() { "keys.answer" } else { continue_label(practice).unwrap_or("keys.go-on") };
+    let mut keys = vec![FooterKey::varying("space", [go_on, "keys.rest"])];
+    if practice.is_asking() {
+        keys.extend(["1-9", "↓"].map(FooterKey::as_bound));
+    } else {
+        keys.extend(["l", "r", "tab"].map(FooterKey::as_bound));
+    }
+
+    keys.extend([
+        FooterKey::varying("esc", [leave_label(state), "keys.skip-animation"]),
+        FooterKey::new("i", "keys.fields"),
+        FooterKey::new("←", "keys.back"),
+    ]);
+    FooterKeys::new(keys)
+}
+
+fn leave_label(state: &State) -> &'static str {
+    if state.paused_lesson.is_some() { "keys.to-lesson" } else { state.home.leave_practice_label_key() }
 }
 
 /// The label of the key that continues in practice, or `None` if it is not possible to continue yet.

@@ -5,6 +5,7 @@ use super::{SLOT_MS, Tradeoffs};
 use crate::experiments::tradeoffs::FaultAction;
 use crate::i18n::MessageCatalog;
 use crate::tui::action::{Binding, UiCommand, bind};
+use crate::tui::footer_key::{FooterKey, FooterKeys};
 use crate::tui::list::{selection_delta, step_wrapping};
 use crate::tui::terminal::KeyCode;
 
@@ -67,11 +68,22 @@ fn in_menu(screen: &Tradeoffs, kind: MenuKind, code: KeyCode, catalog: &MessageC
     bind(label, UiCommand::Tradeoff(command))
 }
 
-/// The keys for the footer, the most important first. The view names the others beside what they change.
-pub(crate) fn footer_keys(screen: &Tradeoffs) -> Vec<&'static str> {
+/// The view names the other keys beside what they change.
+pub(crate) fn footer_keys(screen: &Tradeoffs) -> FooterKeys {
+    let bound = FooterKey::as_bound;
     if screen.menu.is_some() {
-        vec!["enter", "↓"]
-    } else {
-        vec!["←→", "↓", "k", "x", "u", "enter", "R"]
+        return FooterKeys::new(["enter", "↓", "esc"].map(bound));
     }
+    let (undo, reset) =
+        (FooterKey::new("u", "tradeoffs.key-undo"), FooterKey::new("R", "tradeoffs.key-reset"));
+    FooterKeys::new([
+        bound("←→"),
+        bound("↓"),
+        bound("k"),
+        bound("x"),
+        undo,
+        bound("enter"),
+        bound("esc"),
+        reset,
+    ])
 }

@@ -73,11 +73,7 @@ fn open_in_terminal(place: &Place, line: &str) {
     let variables = environment(place);
     let variables: Vec<_> = variables.iter().map(|(name, value)| (*name, value.as_str())).collect();
     let mut terminal = Terminal::of("sh", &place.path(""), &["-c", &format!("exec {line}")], &variables);
-    // While a node is down, the lab's footer may shorten that key's label.
-    terminal.wait("the key for help", |terminal| {
-        let text = terminal.text();
-        text.contains("? help") || text.trim_end().ends_with("  ?")
-    });
+    terminal.wait_for("? help");
     terminal.press(" ");
     terminal.press(CTRL_C);
     assert_eq!(terminal.end(), 0, "{line}");

@@ -13,7 +13,7 @@ use crate::sim::history::Moment;
 use crate::sim::script::ScriptCommand;
 use crate::sim::script::resolve::command_of;
 use crate::teaching::lesson::markup::{Block, Span, Style, paragraph};
-use crate::teaching::lesson::solver::moves::verb_of_event;
+use crate::teaching::lesson::solver::moves::{solution_verbs, verb_of_event};
 use crate::teaching::lesson::solver::{Assessment, Exercise, Loss, assess, find_losing_move};
 use crate::util::background::Background;
 use crate::util::background::spawn;
@@ -246,10 +246,14 @@ impl Runner {
 
         let wording = if self.is_loss_unproved() { "way.notice-open" } else { "way.notice" };
         let notice = UiText::plain(wording).with("statement", self.describe_loss()?);
-        let (before, after) = self.language.catalog().format_around("key", &notice)?;
+        self.text_with_key(&notice, "undo")
+    }
 
+    /// A text whose argument `key` is the key of an action.
+    fn text_with_key(&self, text: &UiText, action: &str) -> Option<Vec<Block>> {
+        let (before, after) = self.language.catalog().format_around("key", text)?;
         let key = Span {
-            text: (self.key_of_action)("undo")?,
+            text: (self.key_of_action)(action)?,
             style: Style { is_key_name: true, ..Style::default() },
         };
         Some(vec![Block::of_spans(vec![Span::plain(before), key, Span::plain(after)])])
@@ -330,10 +334,10 @@ impl Runner {
     }
 
     /// The hint that names the next move, if the learner has asked for it.
-    pub(super) fn next_move_hint(&self) -> Option<String> {
+    pub(super) fn next_move_hint(&self) -> Option<Vec<Block>> {
         let catalog = self.language.catalog();
         if self.is_assessing() && self.loss().is_none() && self.progress().guidance.as_ref()?.wants_hint {
-            return Some(catalog.get("way.searching").into());
+            return Some(paragraph(catalog.get("way.searching")));
         }
 
         let event = self.hinted_move()?;
@@ -344,13 +348,28 @@ impl Runner {
             self.move_as_instruction(event, cluster)
         };
 
+        if let Some(action) = self.action_missing_from_footer(event) {
+            return self.text_with_key(&UiText::plain("way.next-with-key").with("move", phrase), action);
+        }
+
         // The screen selects the message. In plain text, only the command tells it from others on its route.
         let text = if !self.is_in_tui && shares_route(event, cluster) {
             UiText::plain("mission.move-plain").with("command", command_of(event, cluster).to_string())
         } else {
             UiText::plain("way.next")
         };
-        Some(catalog.format(&text.with("move", phrase)))
+        Some(paragraph(catalog.format(&text.with("move", phrase))))
+    }
+
+    /// The action whose key makes a move, if the written solution has no such move. The footer lists only those.
+    fn action_missing_from_footer(&self, event: &Event) -> Option<&'static str> {
+        let verb = verb_of_event(event).filter(|_| self.is_in_tui && self.has_key_for(event))?;
+        let action = match verb {
+            "fire" => "time-out",
+            "cut" => "links",
+            same => same,
+        };
+        solution_verbs(self.task()).all(|written| written != verb).then_some(action)
     }
 
     /// A move as an instruction, in the words of the diagram.

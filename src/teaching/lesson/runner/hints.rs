@@ -6,7 +6,7 @@
 
 use super::{Page, Runner};
 use crate::teaching::lesson::library::is_built_in;
-use crate::teaching::lesson::markup::{Block, Span, paragraph};
+use crate::teaching::lesson::markup::{Block, Span};
 
 impl Runner {
     /// Shows one more hint; after the last one, the solution as an animation. Returns false if there is nothing to
@@ -101,7 +101,7 @@ impl Runner {
             return self.current_written_hint(&self.learner_run()?.run);
         }
         if let Some(hint) = self.next_move_hint() {
-            return Some(paragraph(hint));
+            return Some(hint);
         }
         // The author's hints are for the start. They may contradict a plan from the learner's own state.
         if (self.is_solved() && !self.is_measuring_layout) || self.has_hinted_move() {

@@ -31,6 +31,11 @@ pub fn advance_bug_demo(lab: &Lab) -> ActionResult {
 }
 
 impl Lab {
+    /// Whether `g` plays more of the demo, and does not just offer the next bug.
+    pub(crate) fn can_play_on_demo(&self) -> bool {
+        advance_bug_demo(self) == Ok(LabCommand::AdvanceBugDemo)
+    }
+
     /// Whether `enter` does what `g` does. It gives way to a selected message, and to a pane that has a use for it.
     pub(crate) fn enter_advances_bug_demo(&self) -> bool {
         let has_other_use =

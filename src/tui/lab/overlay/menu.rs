@@ -10,6 +10,7 @@ use crate::i18n::{Language, MessageCatalog};
 use crate::model::UiText;
 use crate::teaching::lesson::index::ItemIndex;
 use crate::tui::action::{Binding, LabCommand, MenuKind, UiCommand, bind};
+use crate::tui::footer_key::FooterKey;
 use crate::tui::lab::Lab;
 use crate::tui::lab::keys::{LabAction, action_label};
 use crate::tui::lab::run::LabRun;
@@ -114,6 +115,13 @@ fn preselected(kind: MenuKind, items: &[MenuItem], lab: &Lab) -> Option<usize> {
     }
 }
 
+/// Whether the lab is as *Break a rule* has prepared it, so that the user has seen nothing of it but the list.
+fn is_only_prepared(lab: &Lab) -> bool {
+    let is_blank =
+        !lab.run.has_step_by_user() && !lab.run.is_in_bug_demo() && lab.run.facts().injected_bugs.is_empty();
+    lab.returns_to_bug_list() && is_blank && !lab.is_anything_open()
+}
+
 /// What a key does in the link matrix, as a command that opens the matrix first.
 fn matrix_binding(run: &LabRun, selection: &Selection, code: KeyCode) -> Option<Binding> {
     let (label, command) = LinkMatrix::new(selection.node.index()).binding(run, code)?;
@@ -141,6 +149,8 @@ pub struct Menu {
     tabs: Vec<&'static ProtocolEntry>,
     /// The menu whose item has opened this one. `esc` returns to it.
     pub(crate) parent: Option<Box<Menu>>,
+    /// Whether it is the list of bugs that stands between the home screen and the lab, so that `esc` leaves both.
+    pub(super) returns_home: bool,
 }
 
 impl Menu {
@@ -176,10 +186,32 @@ impl Menu {
             index: ItemIndex::with_names(lab.run.session().names()),
             tabs: lab.bug_menu_protocols.clone(),
             parent: None,
+            returns_home: kind == MenuKind::FeaturedBugs && is_only_prepared(lab),
             lesson_language: if offers_lessons { Some(language) } else { None },
         };
         menu.apply_filter();
         menu
+    }
+
+    /// The list of bugs that the user has left for the lab, with the bug of its run selected.
+    pub(crate) fn earlier_bug_list(lab: &Lab, language: Language) -> Menu {
+        let selected = bugs::current_featured_index(&lab.run).unwrap_or(0);
+        Menu { selected, returns_home: true, ..Menu::new(MenuKind::FeaturedBugs, lab, language) }
+    }
+
+    pub(super) fn footer_keys(&self) -> Vec<FooterKey> {
+        let arrows = FooterKey::as_bound("↓");
+        if self.kind != MenuKind::FeaturedBugs {
+            return vec![FooterKey::as_bound("enter"), FooterKey::as_bound("1-9"), arrows];
+        }
+
+        let watch = FooterKey::new("g", "failure.key-watch");
+        let enter = FooterKey::varying("enter", ["failure.key-try", "failure.key-fix", "keys.confirm"]);
+        if self.tabs.is_empty() {
+            return vec![watch, enter, arrows];
+        }
+        let try_it = FooterKey::new("t", "failure.key-try");
+        vec![enter.or("failure.key-watch"), try_it, arrows, FooterKey::as_bound("tab"), watch]
     }
 
     /// The catalog key of the title.

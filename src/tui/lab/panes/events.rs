@@ -5,7 +5,7 @@ use super::request::PaneRequest;
 use super::{Panes, Target};
 use crate::tui::lab::run::LabRun;
 use crate::tui::lab::selection::Selection;
-use crate::tui::list::step_wrapping;
+use crate::tui::list::{first_selection, step_wrapping};
 use std::collections::BTreeSet;
 
 pub(crate) mod view;
@@ -26,8 +26,11 @@ pub(crate) fn move_selection(
     pending.retain(|target| if let Target::Message(id) = target { listed.insert(*id) } else { true });
 
     let current = selection.selected_or_next_event(run);
-    let index = pending.iter().position(|target| Some(*target) == current).unwrap_or(0);
-    let next = pending.get(step_wrapping(index, by, pending.len())).copied();
+    let index = match pending.iter().position(|target| Some(*target) == current) {
+        Some(index) => step_wrapping(index, by, pending.len()),
+        None => first_selection(by, pending.len()),
+    };
+    let next = pending.get(index).copied();
     let is_stuck = by != 0 && next == selection.event;
 
     selection.event = next;

@@ -64,14 +64,14 @@ fn the_paxos_and_raft_labs_open_with_one_enter_from_a_first_start() {
 }
 
 #[test]
-fn a_run_that_was_left_comes_first_and_displaces_no_item() {
+fn a_run_that_was_left_comes_last_and_displaces_no_item() {
     let mut state = home(Language::En);
     open(&mut state, &["more", "labs", "passive"]);
     press(&mut state, "space space");
     press(&mut state, "esc*3");
     assert_eq!(
         kinds(&state),
-        ["resume", "continue", "paxos", "raft", "break", "tradeoffs", "missions", "practice", "more"]
+        ["continue", "paxos", "raft", "break", "tradeoffs", "missions", "practice", "more", "resume"]
     );
 
     // A lab in which nothing happens does not replace it.

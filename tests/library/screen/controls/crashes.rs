@@ -14,7 +14,7 @@ fn r_restarts_the_node_that_is_down() {
     for entry in PROTOCOLS.thin(5) {
         let mut app = home_lab(entry.profile.name, "2 k 4 k r 3");
         assert_eq!(lab(&app).run.facts().down().to_string(), "n2", "the selected node comes first");
-        assert!(footer_cells(&app, (120, 30)).concat().contains("r restart n2"));
+        assert!(footer_cells(&app, (120, 30)).concat().contains("r restart"));
 
         press(&mut app, "r");
         assert!(lab(&app).run.facts().down().is_empty());
@@ -71,9 +71,10 @@ fn the_trail_has_the_messages_that_a_second_k_drops() {
 }
 
 #[test]
-fn in_paxos_k_kills_the_node_that_was_restarted_unless_the_user_has_selected_another() {
-    assert_eq!(last_event(&home_lab("paxos", "k → r → → k")), Event::Crash(node(4)));
-    assert_eq!(last_event(&home_lab("paxos", "k → 5 r → → k")), Event::Crash(node(5)));
+fn in_paxos_k_kills_the_last_proposer_unless_the_user_has_selected_another() {
+    assert_eq!(last_event(&home_lab("paxos", "k r → → k")), Event::Crash(node(4)));
+    assert_eq!(last_event(&home_lab("paxos", "k → r → → k")), Event::Crash(node(5)));
+    assert_eq!(last_event(&home_lab("paxos", "k → 4 r → → k")), Event::Crash(node(4)));
 }
 
 #[test]

@@ -4,8 +4,9 @@ use crate::common::tier::{Thin, sample};
 use crate::screen::course::missions;
 use crate::screen::driver::press;
 use crate::screen::harness::{
-    App, NARROW, WIDE, home_lab, lab, screen, screen_buffer, screen_prose, until_quiet,
+    App, NARROW, WIDE, home_lab, lab, narrow_screen, screen, screen_buffer, screen_prose, until_quiet,
 };
+use crate::screen::walk::steadiness::key_columns;
 use std::collections::BTreeMap;
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
@@ -28,19 +29,11 @@ fn a_key_that_is_ignored_gets_a_visible_answer() {
 #[test]
 fn the_footer_has_the_main_keys_at_eighty_columns() {
     for entry in PROTOCOLS {
-        let mut app = home_lab(entry.profile.name, "");
-        let shown = screen(&mut app, NARROW);
-        let footer = shown.lines().last().unwrap();
-        for key in ["→ phase", "space step", "u undo", "1-5 node", "k kill n", " x ", "? help"] {
-            assert!(footer.contains(key), "{key}: {footer}");
-        }
-        assert!(footer.contains(if entry.profile.name == "paxos" { "c propose" } else { "c write" }));
+        let footer = footer_cells(&home_lab(entry.profile.name, "1"), NARROW).concat();
+        let request = if entry.profile.name == "paxos" { "propose" } else { "write" };
+        let keys = format!(" → phase  1-5 node  k kill n1  r restart  c {request}  u undo  p play");
+        assert_eq!(footer, format!("{keys:74}? help"));
     }
-}
-
-/// The column of a key of one character in the footer.
-fn column_of(key: &str, footer: &[String]) -> Option<usize> {
-    footer.windows(3).position(|cells| cells == [" ", key, " "])
 }
 
 pub fn footer_cells(app: &App, (columns, rows): (u16, u16)) -> Vec<String> {
@@ -49,47 +42,35 @@ pub fn footer_cells(app: &App, (columns, rows): (u16, u16)) -> Vec<String> {
 }
 
 #[test]
-fn the_keys_of_the_footer_move_only_to_make_room_for_restarting() {
+fn no_key_of_the_footer_moves_at_any_width() {
     for entry in sample(PROTOCOLS, 2).thin(2) {
         let mut app = home_lab(entry.profile.name, "");
-        let mut columns = BTreeMap::new();
-        for keys in ["", "→ →", "space", "k", "2", "r", "x [in the minority]", "p", "p", "a", "esc", "u"]
+        let mut first_keys = BTreeMap::new();
+        for keys in ["", "→ →", "space", "k", "2", "r", "x [in the minority]", "p", "k", "p", "i", "esc", "u"]
         {
             press(&mut app, keys);
             for language in [Language::Zh, Language::En] {
                 app.language = language;
-                for size in [(40, 12), NARROW, (120, 30)].thin(2) {
-                    let footer = footer_cells(&app, size);
-                    assert!(column_of("u", &footer).is_some() || size.0 < 80, "{}", footer.concat());
-
-                    let has_both =
-                        column_of("k", &footer).zip(column_of("r", &footer)).is_some_and(|(k, r)| k < r);
-                    for key in ["→", "u", "c", "x", "i", "b", "w", "?"] {
-                        // Beside `r`, the keys after `k` may have other columns, and at 120 columns only `?`. In Chinese,
-                        // the victim's name also takes some room from `→`.
-                        let moving: &[&str] =
-                            if language == Language::Zh { &["u", "c", "x"] } else { &["c", "x"] };
-                        let is_squeezed =
-                            has_both && (key == "?" || (size == NARROW && moving.contains(&key)));
-                        // At 80 columns, `c propose` leaves `k` no spare room for the longer `r` that replaces it.
-                        let is_pushed = footer.concat().contains("c propose")
-                            && size == NARROW
-                            && column_of("r", &footer).is_some()
-                            && ["c", "x", "?"].contains(&key);
-                        // At 40 columns, `space` gives way to `r`.
-                        if key == "u" && !footer.concat().contains("space") {
-                            assert!(size.0 == 40 && column_of("r", &footer).is_some(), "{}", footer.concat());
-                            continue;
-                        }
-                        let Some(column) = column_of(key, &footer) else { continue };
-                        let first = *columns
-                            .entry((language.code(), size, key, is_squeezed, is_pushed))
-                            .or_insert(column);
-                        assert_eq!(column, first, "{key} after {keys:?}: {}", footer.concat());
-                    }
+                for size in [(40, 12), NARROW, (120, 30), (260, 50)].thin(2) {
+                    let footer = screen(&mut app, size).lines().last().unwrap().to_string();
+                    let first = first_keys.entry((language.code(), size)).or_insert(key_columns(&footer));
+                    assert_eq!(key_columns(&footer), *first, "after {keys:?}: {footer}");
                 }
             }
         }
+    }
+}
+
+#[test]
+fn a_key_that_is_impossible_is_dimmed() {
+    for (keys, dimmed) in [("", "r u"), ("→", "r"), ("→ k", "c"), ("→ k k", "k c")] {
+        let mut app = home_lab("raft", keys);
+        let footer = narrow_screen(&mut app).lines().last().unwrap().to_string();
+        let buffer = screen_buffer(&app, NARROW);
+        let is_dim = |column: usize| Some(buffer[(column as u16, NARROW.1 - 1)].fg) == app.theme.dim.fg;
+        let found: Vec<_> =
+            key_columns(&footer).into_iter().filter(|(_, x)| is_dim(*x)).map(|(key, _)| key).collect();
+        assert_eq!(found.join(" "), dimmed, "{keys}");
     }
 }
 
@@ -98,7 +79,7 @@ fn the_ascii_footer_has_the_same_keys() {
     let mut app = home_lab("paxos", "");
     app.theme = Theme::new(ThemeName::Dark, ColorDepth::None, true);
     let footer = footer_cells(&app, NARROW).concat();
-    assert!(footer.starts_with("-> phase") && footer.contains("x network"), "{footer}");
+    assert!(footer.starts_with(" -> phase") && footer.contains("p play"), "{footer}");
 }
 
 #[test]
@@ -110,9 +91,9 @@ fn the_footer_does_not_say_that_the_network_menu_heals() {
 
 #[test]
 fn the_footer_names_the_selected_node() {
-    for (keys, expected) in [("3", "k kill n3"), ("3 k", "r restart n3")] {
+    for (keys, expected) in [("3", "k kill n3"), ("3 k", "k kill n3"), ("→ k", "k drop")] {
         let footer = footer_cells(&home_lab("raft", keys), NARROW).concat();
-        assert!(footer.contains(expected) && footer.contains("x network"), "{footer}");
+        assert!(footer.contains(expected), "{footer}");
     }
 }
 
@@ -143,8 +124,8 @@ fn assert_footer_has(app: &mut App, widths: &[u16], keys: &[&str]) {
 fn the_footer_offers_a_restart_while_any_node_is_down() {
     for (protocol, keys) in [("raft", "→*4 k →*3"), ("paxos", "→ 1 k 4")].thin(2) {
         let mut app = home_lab(protocol, keys);
-        assert_footer_has(&mut app, &[80], &["→", "space", "u", "1-5", "k", "c", "r", "?"]);
-        assert_footer_has(&mut app, &[99, 100, 120], &["→", "space", "u", "1-5", "k", "c", "x", "r", "?"]);
+        assert_footer_has(&mut app, &[80], &["→", "u", "1-5", "k", "c", "r", "?"]);
+        assert_footer_has(&mut app, &[100, 120], &["→", "space", "u", "1-5", "k", "c", "x", "r", "?"]);
         assert_footer_has(&mut app, &[60, 70], &["1-5", "r", "?"]);
         press(&mut app, "p");
         assert_footer_has(&mut app, &[80, 100, 120], &["1-5", "p", "r", "?"]);
@@ -152,11 +133,12 @@ fn the_footer_offers_a_restart_while_any_node_is_down() {
 }
 
 #[test]
-fn in_a_mission_the_restart_leaves_the_hint_and_the_digits() {
+fn a_mission_has_the_hint_and_the_digits() {
     let mut app = missions::open("stop-writes", Language::En);
     press(&mut app, "2 k 1");
     let digits = format!("1-{}", lab(&app).run.facts().nodes.len());
-    assert_footer_has(&mut app, &[80, 100, 120], &[&digits, "r", "H", "?"]);
+    assert_footer_has(&mut app, &[80], &[&digits, "H", "?"]);
+    assert_footer_has(&mut app, &[120], &[&digits, "r", "H", "?"]);
 }
 
 /// Asks for hints until one offers to play a move.
@@ -194,13 +176,15 @@ fn the_victim_keeps_its_name_beside_the_restart() {
 }
 
 #[test]
-fn the_offer_of_a_hint_leaves_the_restart() {
+fn the_offer_of_a_hint_names_its_keys_and_leaves_the_footer() {
     for keys in ["→*3 1 k 2 k 4 k", "→*3 1 k 2 k 4 k 3"].thin(2) {
         let mut app = missions::open("stop-writes", Language::En);
         press(&mut app, keys);
+        let before = key_columns(&footer_cells(&app, NARROW).concat());
         ask_for_offer(&mut app);
         until_quiet(&mut app);
-        assert_footer_has(&mut app, &[80, 100, 120], &["1-5", "r", "enter", "H", "?"]);
+        assert!(narrow_screen(&mut app).contains("enter"));
+        assert_eq!(key_columns(&footer_cells(&app, NARROW).concat()), before);
     }
 }
 

@@ -119,9 +119,7 @@ fn selecting_a_node_previews_its_crash() {
         "{expected_text}"
     );
     press(&mut app, "k");
-    assert!(
-        column(&app).contains("n1, the leader of term 1, crashes") && column(&app).contains("r restart n1")
-    );
+    assert!(column(&app).contains("n1, the leader of term 1, crashes") && column(&app).contains("r restart"));
 }
 
 #[test]

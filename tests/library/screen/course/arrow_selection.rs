@@ -118,8 +118,8 @@ fn assert_selection_is_named(state: &mut State) {
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn the_selected_message_is_named_at_every_size() {
     let mut state = open("quorum", "witness");
-    assert!(after(&mut state, "↓").contains("selected: n5 → n2"));
-    assert!(after(&mut state, "↓").contains("selected: n5 → n3"));
+    assert!(after(&mut state, "↓").contains("space: n5 → n2"));
+    assert!(after(&mut state, "↓").contains("space: n5 → n3"));
     for keys in ["", "L", "space", "↓"] {
         press(&mut state, keys);
         assert_selection_is_named(&mut state);

@@ -3,7 +3,6 @@
 use crate::common::tier::sample;
 use crate::screen::course::lesson::{NORMAL, lesson_after, screen};
 use crate::screen::driver::press;
-use crate::screen::harness::{App, until_quiet};
 use synod::i18n::Language;
 use synod::teaching::lesson::format::TaskKind;
 use synod::teaching::lesson::library;
@@ -18,12 +17,15 @@ fn named(foot: &str, key: &str) -> bool {
     foot.split(' ').any(|word| word == key || key == "1-" && word.starts_with(key))
 }
 
-/// The footer in a language where it lacks one of these keys.
+/// The footer in a language where it lacks one of these keys, and the task's text does not name it either.
 fn missing(state: &mut State, keys: &[&str]) -> Option<String> {
     Language::all().into_iter().find_map(|language| {
         state.language = language;
         let foot = screen(state, NORMAL).pop()?;
-        let key = keys.iter().find(|key| !named(&foot, key))?;
+        let blocks = state.screens.lesson()?.runner.page_items().into_iter().flat_map(|item| item.blocks);
+        let spans = blocks.flat_map(|block| block.spans).filter(|span| span.style.is_key_name);
+        let in_text: String = spans.map(|span| span.text + " ").collect();
+        let key = keys.iter().find(|key| !named(&foot, key) && !named(&in_text, key))?;
         Some(format!("no {key} in {foot}"))
     })
 }
@@ -51,8 +53,7 @@ fn the_footer_has_every_key_that_the_task_needs() {
                     break;
                 }
                 let (node, messages) = (story.selected_node.to_string(), story.deliverable().count());
-                let mut keys = vec!["?"];
-                keys.extend(if story.has_acted() { Some("u") } else { (place > 0).then_some("←") });
+                let mut keys = vec!["?", "H"];
                 if let Some(key) = lesson_actions()
                     .find(|action| action.script_verb == verb)
                     .and_then(|action| action.key_label())
@@ -119,20 +120,12 @@ fn every_exercise_and_mission_marks_the_learners_turn() {
 
 #[test]
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
-fn the_footer_never_offers_to_restart_a_node_that_must_stay_down() {
+fn r_prefers_a_node_that_need_not_stay_down() {
     let id = "raft-election-restriction";
     let task = synod::teaching::lesson::lesson(id).unwrap().task_index("anyway").unwrap();
-    let footer = |keys| {
-        let mut app = App(lesson_after(id, task, keys, Language::En));
-        until_quiet(&mut app);
-        screen(&mut app, NORMAL).pop().unwrap()
-    };
-
-    for keys in ["2 k", "2 k 3"] {
-        assert!(footer(keys).contains("r restart n2"), "{keys}: {}", footer(keys));
-    }
-    for keys in ["", "1", "2 k 1", "2 k r"] {
-        assert!(!footer(keys).contains("restart n1"), "{keys}: {}", footer(keys));
+    for keys in ["2 k r", "2 k 3 r"] {
+        let state = lesson_after(id, task, keys, Language::En);
+        assert_eq!(state.screens.lesson().unwrap().runner.facts().down().to_string(), "n1", "{keys}");
     }
 }
 

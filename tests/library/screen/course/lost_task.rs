@@ -273,10 +273,10 @@ fn a_repair_counts_even_if_the_keys_leave_no_time_to_assess_it() {
 }
 
 #[test]
-fn the_key_that_recovers_is_in_the_footer_and_has_a_button() {
+fn the_hint_names_the_key_that_recovers_and_that_key_has_a_button() {
     let mut state = open("kill-a-leader", "successor");
-    let text = after(&mut state, "5 k 5");
-    assert!(text.contains("r restart"), "{text}");
+    let text = after(&mut state, "5 k H H");
+    assert!(text.contains("restart n5 (r)"), "{text}");
     crate::screen::app::touch::tap(&mut state, &["restart"]);
     assert_eq!(moves(&state), 2);
 }
@@ -299,7 +299,7 @@ fn a_lost_task_keeps_its_instructions_and_gives_its_hints_before_the_solution() 
     after(&mut state, "space space");
     for written in page(&state).runner.every_hint() {
         let text = after(&mut state, "H");
-        for part in ["You are the network.", &plain_lines(&written).concat(), OFFER, "R rewind"] {
+        for part in ["You are the network.", &plain_lines(&written).concat(), OFFER, "u undo"] {
             assert!(text.contains(part), "no {part} in: {text}");
         }
     }
@@ -398,5 +398,5 @@ fn a_low_screen_shows_the_beginning_of_the_notice() {
     assert!(after(&mut state, "→").contains(PROVED));
 
     let text = screen(&mut state, (40, 12)).join("\n");
-    assert!(text.contains("You can no longer reach the goal") && text.contains("u undo"), "{text}");
+    assert!(text.contains("You can no longer reach the goal") && text.contains("space more"), "{text}");
 }

@@ -257,7 +257,7 @@ fn the_goal_that_needs_a_timeout_names_its_key() {
 #[test]
 fn a_goal_warns_of_the_messages_that_the_next_phase_would_deliver() {
     let mut app = open("half-accepted", Language::En);
-    assert_shows(&mut app, "space 4 k 5", "before n4’s other messages arrive (d drops)");
+    assert_shows(&mut app, "space 4 k 5", "(c) before n4’s other messages arrive");
     assert_shows(&mut app, "→", "before n5 adopted");
 }
 

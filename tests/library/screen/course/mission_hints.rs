@@ -351,15 +351,15 @@ fn click_on_nothing(app: &mut App) {
 fn enter_waits_for_the_search_and_any_other_input_cancels_the_offer() {
     let mut app = open("half-accepted", Language::En);
     let start = lab(&app).run.facts().step;
-    assert!(screen(&mut app, WIDE).contains("enter deliver"));
+    assert!(screen(&mut app, WIDE).contains("space deliver"));
 
     assert_shows(&mut app, "H H", "Looking for a way");
     assert!(!screen(&mut app, WIDE).contains("enter"));
     assert_shows(&mut app, "enter", "Please wait");
     assert_eq!(lab(&app).run.facts().step, start);
     until_quiet(&mut app);
-    assert_shows(&mut app, "", "enter play it");
-    assert!(!screen(&mut app, WIDE).contains("enter deliver"));
+    assert_shows(&mut app, "", "enter plays it");
+    assert!(!screen(&mut app, WIDE).contains("space deliver"));
 
     for keys in ["2", "L L", "? esc", "Z", "f esc", "u"].thin(3) {
         assert_eq!(ask(&mut app), Some(MOVE));

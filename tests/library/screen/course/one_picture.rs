@@ -223,7 +223,7 @@ fn an_induction_is_one_key_behind_its_idea() {
 
         for size in SIZES {
             let closed = screen(&mut state, size).join("\n");
-            assert!(closed.contains("w full proof") && !closed.contains("lowest"), "{closed}");
+            assert!(closed.contains("w proof") && !closed.contains("lowest"), "{closed}");
             press(&mut state, "w");
             let open = screen(&mut state, size).join("\n");
             assert!(open.contains("lowest") && open.contains("between"), "{open}");

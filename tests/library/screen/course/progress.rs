@@ -122,7 +122,7 @@ fn the_closing_page_fits_and_leads_to_the_optional_chapters() {
         let seen = text(&mut state);
         let heading = |line: &str| line.split_whitespace().eq(["Raft", "Paxos"]);
         assert!(seen.lines().any(heading) && state.hit_map.text_rows_shown_and_below.1 == 0, "{seen}");
-        press(&mut state, "↓*4 enter");
+        press(&mut state, "↓*3 enter");
         let seen = text(&mut state);
         let optional = if language == Language::En { "Optional: " } else { "选学：" };
         assert_eq!(seen.matches(optional).count(), 7, "{seen}");

@@ -204,7 +204,9 @@ fn no_exercise_explains_a_key_that_the_first_part_has_introduced() {
                 .collect();
 
             // The new key of this exercise loses at once, so its text also names the one to press before it.
-            let is_exception = (card.id.as_str(), task.id.get_ref().as_str()) == ("raft-figure-8", "goal");
+            // The other has so many kinds of move that the footer has no room for the digits.
+            let place = (card.id.as_str(), task.id.get_ref().as_str());
+            let is_exception = [("raft-figure-8", "goal"), ("mystery-a", "again")].contains(&place);
             assert!(
                 is_exception || named.is_disjoint(&known),
                 "{}/{}: {named:?}",
@@ -222,11 +224,9 @@ fn no_exercise_explains_a_key_that_the_first_part_has_introduced() {
 }
 
 #[test]
-fn the_chinese_footer_of_an_exercise_names_actions_and_quotes_the_message() {
+fn the_chinese_footer_of_an_exercise_names_actions() {
     let mut state = lesson_after("kill-a-leader", 5, "3 k 2 t", Language::Zh);
-    for (size, offer) in
-        [((80, 24), "→ 阶段"), ((160, 45), "→ 下一阶段"), ((160, 45), "space 投递“RequestVote”")]
-    {
+    for (size, offer) in [((80, 24), "→ 阶段"), ((160, 45), "→ 阶段"), ((160, 45), "space 投递")] {
         let footer = screen(&mut state, size).pop().unwrap();
         assert!(footer.contains(offer), "{footer}");
     }

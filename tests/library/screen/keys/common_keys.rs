@@ -126,13 +126,12 @@ impl Trial {
         }
     }
 
-    /// The keys that the last row names, without those that the lab has dimmed.
+    /// The keys that the last row names, without those that are dimmed.
     fn footer_keys(&mut self) -> Vec<String> {
         let state = self.take_state();
         let y = self.before.cells.area.bottom() - 1;
         let footer = rows(&self.before.cells).pop().unwrap();
         let is_input = self.before.cursor.is_some_and(|(_, row)| row == y);
-        let dims_keys = matches!(state.screens.top(), Screen::Lab(_));
 
         let mut keys = Vec::new();
         let mut column = 0;
@@ -142,7 +141,7 @@ impl Trial {
             let Some(label) = entry.split_whitespace().next().filter(|_| index > 0 || !is_input) else {
                 continue;
             };
-            if dims_keys && Some(self.before.cells[(start as u16, y)].fg) == state.theme.dim.fg {
+            if Some(self.before.cells[(start as u16, y)].fg) == state.theme.dim.fg {
                 continue;
             }
 

@@ -6,5 +6,6 @@ pub mod help_pages;
 mod labels;
 mod looking_around;
 mod selection;
+mod steady;
 mod text_fields;
 mod way_back;

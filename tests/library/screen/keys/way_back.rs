@@ -27,19 +27,19 @@ fn run(state: &State) -> (&'static str, u64) {
 }
 
 #[test]
-fn the_run_to_resume_stands_below_the_row_that_opened_it() {
+fn the_run_to_resume_stands_last_and_is_selected() {
     let mut state = keys("↓ enter → esc");
-    assert_eq!(selection(&state), ["paxos", "resume"]);
+    assert_eq!(selection(&state), ["more", "resume"]);
     play(&mut state, "enter");
     assert_eq!(run(&state), ("paxos", 1));
 
-    play(&mut state, "esc ↓ enter");
+    play(&mut state, "esc home ↓ ↓ enter");
     assert_eq!(run(&state), ("raft", 0));
     play(&mut state, "space esc");
-    assert_eq!(kinds(&state)[..5], ["continue", "paxos", "raft", "resume", "break"]);
+    assert_eq!(kinds(&state)[..5], ["continue", "paxos", "raft", "break", "tradeoffs"]);
 
-    play(&mut state, "↑ enter");
-    assert_eq!(run(&state), ("raft", 0));
+    play(&mut state, "enter");
+    assert_eq!(run(&state), ("raft", 1));
 }
 
 #[test]
@@ -47,20 +47,21 @@ fn a_lab_from_a_section_or_a_search_returns_there() {
     let mut state = keys("end enter ↓*3 enter end enter space esc");
     assert_eq!((state.home.open_section_name, selection(&state)[1]), (Some(LABS_SECTION), "resume"));
     play(&mut state, "esc esc");
-    assert_eq!((kinds(&state)[0], selection(&state)), ("resume", ["practice", "more"]));
+    assert_eq!((kinds(&state)[8], selection(&state)), ("resume", ["practice", "more"]));
 
     let mut state = keys("↓*4 / `Paxos lab` enter → esc");
-    assert_eq!((state.home.search.is_some(), selection(&state)), (true, ["paxos", "resume"]));
-    play(&mut state, "↑ enter → → esc");
+    assert_eq!((state.home.search.is_some(), selection(&state)[1]), (true, "resume"));
+    assert_eq!(state.home.selected + 1, kinds(&state).len());
+    play(&mut state, "home enter → → esc");
     assert_eq!(kinds(&state).iter().filter(|kind| **kind == "resume").count(), 1);
     play(&mut state, "esc");
     assert_eq!(selection(&state), ["break", "tradeoffs"]);
 }
 
 #[test]
-fn a_run_that_no_row_has_opened_is_on_top() {
+fn a_run_that_no_row_has_opened_is_in_the_main_list() {
     let state = keys("end enter : esc space esc");
-    assert_eq!((state.home.open_section_name, state.home.selected, kinds(&state)[0]), (None, 0, "resume"));
+    assert_eq!((state.home.open_section_name, selection(&state)), (None, ["more", "resume"]));
 }
 
 #[test]
@@ -92,7 +93,7 @@ fn practice_returns_to_the_last_page_of_its_lesson() {
         play(&mut state, "pgdn");
     }
     play(&mut state, "p");
-    assert!(screen(&mut state, NORMAL).concat().contains("esc back to lesson"));
+    assert!(screen(&mut state, NORMAL).concat().contains("esc back"));
     play(&mut state, "esc");
     assert!(state.screens.lesson().unwrap().is_last_page());
 }
@@ -149,5 +150,5 @@ fn the_lab_names_esc_where_it_has_room() {
     let mut state = keys("↓ ↓ enter");
     let footer = |state: &mut State, size| screen(state, size).pop().unwrap();
     assert!(footer(&mut state, (260, 50)).contains("esc home"));
-    assert!(footer(&mut state, NORMAL).contains("x network"));
+    assert!(footer(&mut state, (100, 24)).contains("x network"));
 }

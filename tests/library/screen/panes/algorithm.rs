@@ -66,7 +66,7 @@ fn a_bug_is_chosen_by_line_reads_as_a_diff_and_is_undone_there() {
     assert_eq!(injected(&app), ["length-only"]);
     assert!(row(&mut app, "is higher: deny").contains("− if my (last term, length)"));
     assert!(row(&mut app, "my log is longer").contains("+ if my log is longer: deny length-only"));
-    assert!(row(&mut app, "undo the bug").contains("enter undo the bug"));
+    assert!(row(&mut app, "undo bug").contains("enter undo bug"));
     press(&mut app, "enter");
     assert!(injected(&app).is_empty() && !screen(&mut app, NORMAL).contains("my log is longer"));
 }

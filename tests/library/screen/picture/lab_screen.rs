@@ -241,7 +241,7 @@ fn every_cluster_is_drawn_in_ascii_at_every_size() {
         press(&mut app, "n n space");
         for size in [(200, 60), (80, 24), (72, 18), (40, 12)] {
             let seen = rows(&screen_buffer(&app, size)).join("\n");
-            assert!(seen.is_ascii() && seen.contains("space step"), "{seen}");
+            assert!(seen.is_ascii() && seen.contains("-> phase"), "{seen}");
         }
     }
 }

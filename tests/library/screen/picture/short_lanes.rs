@@ -37,7 +37,7 @@ fn the_divider_names_the_selected_message_above_its_mark_and_no_row_moves() {
         let lanes = small_lanes(&app);
         assert_eq!((&lanes[..3], &lanes[4]), (&first[..3], &first[4]));
 
-        let (before, name) = lanes[3].split_once("selected: n5 → n").unwrap();
+        let (before, name) = lanes[3].split_once("space: n5 → n").unwrap();
         let receiver: usize = name[..1].parse().unwrap();
         let lane = 16 * receiver - 9;
         assert!((lane - 16..=lane).contains(&before.chars().count()), "{lanes:#?}");

@@ -220,7 +220,17 @@ impl<'a> Frame<'a> {
             .collect();
         let is_bold = |text: &UiText| bold.starts_with(&app.catalog().format(text).replace(' ', ""));
         let outcome = lab.run.explanation_texts().into_iter().find(is_bold);
-        Frame { app, lab, layout, buffer, steps: &run.steps, before, outcome, key: None, earlier_footer: None }
+        Frame {
+            app,
+            lab,
+            layout,
+            buffer,
+            steps: &run.steps,
+            before,
+            outcome,
+            key: None,
+            earlier_footer: None,
+        }
     }
 
     pub fn step(&self, number: u64) -> &'a RawStep {

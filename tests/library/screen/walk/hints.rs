@@ -6,8 +6,9 @@ use crate::screen::harness::is_cut;
 use crate::screen::words::tour::keys_in;
 use ratatui::layout::Rect;
 use synod::i18n::Language;
-use synod::model::{Event, NodeFacts, NodeId, UiText};
+use synod::model::{Event, NodeFacts, UiText};
 use synod::tui::lab::Notice;
+use synod::tui::lab::keys::{LabAction, action_label};
 
 pub const RULES: &[Rule] = &[
     untidy(
@@ -32,7 +33,7 @@ pub const RULES: &[Rule] = &[
             Some(!has_key(last, "hint.cut"))
         },
     ),
-    rule("Hint: it restarts another node than the footer", WITH_MAJORITIES, restarts_node_of_footer),
+    rule("Hint: it restarts another node than `r`", WITH_MAJORITIES, restarts_node_of_key),
     untidy("Hint: it says to select the selected node", WITH_MAJORITIES, |frame| {
         let advice = Language::En.catalog().format(advice(frame)?).replace('`', "");
         let digit = keys_in(&advice).first()?.parse::<u8>().ok()?;
@@ -126,16 +127,15 @@ fn stall_has_key(frame: &Frame<'_>) -> Verdict {
 }
 
 /// In a whole network, one voter is as good as another. But a blocked transaction needs its coordinator.
-fn restarts_node_of_footer(frame: &Frame<'_>) -> Verdict {
+fn restarts_node_of_key(frame: &Frame<'_>) -> Verdict {
     let facts = frame.lab.run.facts();
     if !WITH_MAJORITIES.contains(&facts.profile.name) && matches!(frame.lab.notice, Some(Notice::Stall(_))) {
         return None;
     }
 
     let hinted = named(advice_among(&RESTARTS, frame)?, "node").iter().next()?;
-    let footer = frame.buffer.area.rows().next_back()?;
-    let offer = |node: NodeId| frame.forms(&UiText::plain("footer.restart").with("node", node)).remove(0);
-    let offered = facts.down().iter().find(|node| frame.text(footer).contains(&offer(*node)))?;
+    let offered = named(&action_label(frame.lab, LabAction::Restart), "node").iter().next()?;
+    facts.down().contains(offered).then_some(())?;
 
     let voters = frame.voters_of(hinted);
     let agree = facts.config.node_ids().all(|node| frame.voters_of(node) == voters);

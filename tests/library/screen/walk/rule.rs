@@ -5,7 +5,8 @@
 
 use super::frame::Frame;
 use super::{
-    accounting, algorithm, ballots, endings, hints, omissions, rounds, status, steadiness, tracker, trail, words,
+    accounting, algorithm, ballots, endings, hints, omissions, rounds, status, steadiness, tracker, trail,
+    words,
 };
 use crate::common::seeds::Kind;
 

@@ -2,8 +2,8 @@
 
 use super::Setting;
 use super::frame::Frame;
-use super::user::User;
 use super::rule::{EVERYWHERE, Rule, Verdict, rule};
+use super::user::User;
 use crate::screen::driver::Input;
 use crate::screen::harness::{App, NARROW};
 use crossterm::event::KeyCode;

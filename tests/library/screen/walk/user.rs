@@ -58,7 +58,15 @@ fn still_app(size: (u16, u16), language: Language) -> App {
 impl User {
     pub fn of(app: App) -> User {
         let run = RawRun::new(lab(&app).run.session().history());
-        User { app, keys: Vec::new(), findings: Findings::default(), run, earlier: Vec::new(), last_key: None, last_footer: None }
+        User {
+            app,
+            keys: Vec::new(),
+            findings: Findings::default(),
+            run,
+            earlier: Vec::new(),
+            last_key: None,
+            last_footer: None,
+        }
     }
 
     pub fn in_lab(session: Session, size: (u16, u16), language: Language) -> User {

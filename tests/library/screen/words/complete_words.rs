@@ -31,7 +31,7 @@ fn after_going_back_the_next_row_shows_the_recorded_step_or_nothing() {
 
     // A timer is due, but the recorded step is a crash.
     let mut app = played("cluster raft nodes=3; kill n2; goto 0", "");
-    assert!(lab(&app).selection.selected_or_next_event(&lab(&app).run).is_some());
+    assert!(lab(&app).selection.selected_or_next_event(&lab(&app).run).is_none());
     let seen = screen_prose(&mut app, NARROW);
     assert!(!seen.contains('◷'), "{seen}");
 }

@@ -113,7 +113,7 @@ fn check_promise(name: &str, hint: &UiText, app: &mut App) {
             assert!(lab(app).run.facts().step > before.step || lab(app).notice.is_some());
         }
         // These only name keys, which were checked.
-        "timer" | "ballot" | "break" | "situations" | "conclusion" => {}
+        "timer" | "ballot" | "break" | "situations" | "situations-or-partition" | "conclusion" => {}
         other => panic!("nothing checks the hint {other}"),
     }
 }

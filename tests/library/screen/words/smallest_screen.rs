@@ -9,13 +9,13 @@ const SMALLEST: (u16, u16) = (40, 12);
 
 #[test]
 fn the_footer_has_the_key_for_the_selected_node() {
-    for (keys, wanted) in [("→*3 k", "r"), ("→*3 k →*3", "k")] {
+    for keys in ["→*3 k", "→*3 k →*3"] {
         let mut app = home_lab("raft", keys);
         for language in [Language::En, Language::Zh] {
             app.language = language;
             let shown = screen(&mut app, SMALLEST);
             let footer: Vec<&str> = shown.lines().last().unwrap().split_whitespace().collect();
-            assert!(["→", "u", wanted, "?"].iter().all(|key| footer.contains(key)), "{shown}");
+            assert!(["→", "1-5", "k", "?"].iter().all(|key| footer.contains(key)), "{shown}");
         }
     }
 }

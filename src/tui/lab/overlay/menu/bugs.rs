@@ -40,12 +40,16 @@ pub fn featured(run: &LabRun) -> Vec<MenuItem> {
 /// The index of the featured bug after that of the demo, or else of the one that the user has left.
 pub fn next_featured_index(run: &LabRun) -> Option<usize> {
     let bugs = || featured::of(run.facts().profile).map(|featured| featured.bug);
-    let Some(demo) = run.bug_demo() else {
+    if !run.is_in_bug_demo() {
         return bugs().position(|bug| Some(bug) == run.demos.last_left_bug);
-    };
+    }
+    Some((current_featured_index(run)? + 1) % bugs().count())
+}
 
-    let index = bugs().position(|bug| demo.subject.bugs.contains(&bug))?;
-    Some((index + 1) % bugs().count())
+/// The index of the featured bug that the run is about.
+pub fn current_featured_index(run: &LabRun) -> Option<usize> {
+    let bugs = run.bug_demo().map_or(&run.facts().injected_bugs, |demo| &demo.subject.bugs);
+    featured::of(run.facts().profile).position(|featured| bugs.contains(&featured.bug))
 }
 
 /// Every bug of the protocol.

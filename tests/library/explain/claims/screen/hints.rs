@@ -37,7 +37,7 @@ fn row(key: &str) -> Option<Row> {
 
 fn experiment(name: &str) -> Option<Row> {
     Some(match name {
-        "partition" | "situations" => (NO_PREMISE, &[]),
+        "partition" | "situations" | "situations-or-partition" => (NO_PREMISE, &[]),
         "break" => (|claim| claim.now().profile.bugs().next().is_some(), &[]),
         "timer" => (|claim| claim.now().nodes.iter().any(|node| node.up && !node.timers.is_empty()), &[]),
         "ballot" => (

@@ -93,6 +93,7 @@ impl Before {
             Event::Deliver(id) => {
                 !matches!(self.command, UiCommand::ApplyVerb(_)) && self.selected == Some(id.0)
             }
+            Event::Drop(_) if label == "keys.drop-sent" => self.command == UiCommand::ApplyVerb("crash"),
             Event::Drop(id) => label.starts_with("keys.drop") && self.selected == Some(id.0),
             Event::Crash(node) => label == "keys.crash" && names(*node),
             Event::Restart(node) => label == "keys.restart" && names(*node),
