@@ -76,7 +76,7 @@ fn the_home_screen_offers_the_last_valid_lesson() {
     }
 
     let mut state = home(&folder);
-    tap(&mut state, &["own-lesson-0"]);
+    tap(&mut state, &["own-lesson-8"]);
     assert_eq!(own_lesson::text_for_link(&state).unwrap(), HOMEWORK);
 }
 

@@ -29,7 +29,7 @@ const NOT_ON_A_PHONE: &[&str] = &[
     "finder.keys-", "inspect.keys", "prompt.hint", "menu.form-about", "palette.none",
     // The answers to a key that does nothing.
     "exercise.lab-key", "exercise.no-enter", "exercise.start-mission", "notice.close-first", "notice.field-key",
-    "notice.menu-key", "notice.not-a-list", "notice.unknown-key",
+    "notice.key-of-", "notice.menu-key", "notice.not-a-list", "notice.unknown-key",
 ];
 
 /// The columns and rows of the picture.

@@ -67,10 +67,10 @@ impl Program {
 #[test]
 fn opening_a_lab_keeps_the_run_to_resume() {
     for keys in
-        ["↓ enter", "↓ ↓ enter esc", "↓ ↓ enter tab esc", "↓ ↓ enter esc a ↓ i", "/ `split vote raft` enter"]
+        ["↓ ↓ enter", "↓*3 enter q", "↓*3 enter tab q", "↓*3 enter q a ↓ i", "/ `split vote raft` enter"]
     {
         let mut program = Program::with_own_run();
-        play(&mut program.state, &format!("esc {keys}"));
+        play(&mut program.state, &format!("esc home {keys}"));
         assert!(program.state.screens.lab().is_some(), "{keys}");
         program.assert_keeps_own_run(keys);
     }
@@ -108,7 +108,7 @@ fn any_new_run_replaces_the_last_one_only_with_its_first_step() {
 fn assert_replace_with_first_step(new_runs: &[&str]) {
     for keys in new_runs {
         let mut program = Program::with_own_run();
-        play(&mut program.state, &format!("esc ↓ enter {keys}"));
+        play(&mut program.state, &format!("esc home ↓ ↓ enter {keys}"));
         assert!(program.state.screens.overlay().is_none(), "{keys}");
         program.assert_keeps_own_run(keys);
 
@@ -146,7 +146,7 @@ fn a_win_in_the_lab_is_stored_when_it_is_shown() {
 
 fn watch_story(protocol_key: &str, index: usize) {
     let mut program = Program::with_own_run();
-    play(&mut program.state, &format!("esc ↓ ↓ enter {protocol_key} ↓*{index} g"));
+    play(&mut program.state, &format!("esc home ↓*3 enter {protocol_key} ↓*{index} g"));
     for _ in 0..3 {
         program.watch();
         play(&mut program.state, "← g");
@@ -182,17 +182,17 @@ fn a_story_over_the_own_run_does_not_become_the_last_run() {
 #[test]
 fn any_other_step_replaces_the_run_to_resume() {
     for keys in [
-        "↓ enter →",
-        "↓ ↓ enter esc k",
-        "↓ ↓ enter t →",
-        "↓ ↓ enter g p k",
-        "↓ ↓ enter esc N [given logs] `1 2` enter",
+        "↓ ↓ enter →",
+        "↓*3 enter q k",
+        "↓*3 enter t →",
+        "↓*3 enter g p k",
+        "↓*3 enter q N [given logs] `1 2` enter",
         "/ `split vote raft` enter →",
     ]
     .thin(3)
     {
         let mut program = Program::with_own_run();
-        play(&mut program.state, &format!("esc {keys}"));
+        play(&mut program.state, &format!("esc home {keys}"));
         let run = program.state.screens.lab().unwrap().run.session().script();
 
         assert_eq!(program.resumed(), run, "{keys}");
@@ -202,9 +202,9 @@ fn any_other_step_replaces_the_run_to_resume() {
 
 #[test]
 fn a_look_at_the_bugs_of_the_other_protocol_keeps_the_run() {
-    let mut state = after("↓*3 enter esc k", Language::En);
+    let mut state = after("↓*3 enter q k", Language::En);
     let run = state.screens.lab().unwrap().run.session().script();
-    play(&mut state, "b tab esc esc home enter");
+    play(&mut state, "b tab esc end enter");
     assert_eq!(state.screens.lab().unwrap().run.session().script(), run);
 }
 

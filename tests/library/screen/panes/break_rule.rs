@@ -89,7 +89,7 @@ fn t_and_a_digit_inject_a_bug_in_every_lab_and_enter_fixes_it() {
     for mut app in [from_home("t"), from_home("1"), home_lab("raft", "b t"), home_lab("raft", "b enter")] {
         assert!(lab(&app).run.bug_demo().is_none() && lab(&app).run.facts().injected_bugs.len() == 1);
         press(&mut app, "b t");
-        assert_shows(&mut app, "g watch it fail enter fix it");
+        assert_shows(&mut app, "enter fix it");
         press(&mut app, "enter");
         assert!(lab(&app).run.facts().injected_bugs.is_empty());
     }
@@ -276,7 +276,7 @@ fn leaving_a_bug_that_was_opened_from_the_home_screen_leads_to_the_list_at_that_
         let app = from_home(Language::En, keys);
         assert_eq!((menu(&app).kind, menu(&app).selected), (MenuKind::FeaturedBugs, 1), "{keys}");
     }
-    for mut app in [home_lab("raft", "b g"), from_home(Language::En, "esc k b enter")] {
+    for mut app in [home_lab("raft", "b g"), from_home(Language::En, "q k b enter")] {
         press(&mut app, "u");
         assert!(app.screens.overlay().is_none());
     }
@@ -300,8 +300,7 @@ fn a_trial_starts_on_the_cluster_of_its_story_with_a_goal_and_the_keys_for_its_m
             let wide = screen(&mut app, WIDE);
             assert!(!wide.contains(featured.bug.name), "{wide}");
 
-            let verbs =
-                [("timeout", "t"), ("kill", "k"), ("write", "c"), ("request", "c"), ("deliver", "↑↓")];
+            let verbs = [("timeout", "t"), ("kill", "k"), ("write", "c"), ("request", "c"), ("restart", "r")];
             let footer: Vec<&str> = shown.lines().last().unwrap().split_whitespace().collect();
             for (verb, key) in verbs {
                 assert!(
@@ -357,7 +356,7 @@ fn a_played_trial_takes_its_own_bug_back_and_says_when_another_bug_leaves_it() {
 
 #[test]
 fn after_a_story_a_bug_is_tried_in_the_own_run() {
-    let mut app = from_home(Language::En, "esc c enter b");
+    let mut app = from_home(Language::En, "q c enter b");
     play_to_the_end(&mut app);
     press(&mut app, "b");
     assert_eq!((lab(&app).run.facts().profile.name, menu(&app).selected), ("raft", 1));
