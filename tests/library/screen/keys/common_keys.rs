@@ -141,7 +141,7 @@ impl Trial {
             let Some(label) = entry.split_whitespace().next().filter(|_| index > 0 || !is_input) else {
                 continue;
             };
-            if Some(self.before.cells[(start as u16, y)].fg) == state.theme.dim.fg {
+            if !is_input && Some(self.before.cells[(start as u16, y)].fg) == state.theme.dim.fg {
                 continue;
             }
 
