@@ -336,7 +336,7 @@ fn assert_explains_rule(state: &mut State) {
         let letters = |text: &str| text.chars().filter(|ch| ch.is_alphanumeric()).collect::<String>();
         let catalog = language.catalog();
         assert!(catalog.has(&key) && letters(&seen).contains(&letters(catalog.get(&key))), "{seen}");
-        assert!(seen.contains(catalog.get("keys.lesson")), "{seen}");
+        assert!(seen.contains(&format!("l {}", catalog.get("keys.lesson-short"))), "{seen}");
         assert_eq!(state.hit_map.text_rows_shown_and_below.1, 0, "more than fits\n{seen}");
     }
 }

@@ -398,5 +398,5 @@ fn a_low_screen_shows_the_beginning_of_the_notice() {
     assert!(after(&mut state, "→").contains(PROVED));
 
     let text = screen(&mut state, (40, 12)).join("\n");
-    assert!(text.contains("You can no longer reach the goal") && text.contains("space more"), "{text}");
+    assert!(text.contains("You can no longer reach the goal") && text.contains("H hint"), "{text}");
 }
