@@ -1,6 +1,5 @@
 //! The *result* of a row of a [trail](super): the one sentence that stands for all of its steps.
 
-use super::selection::PartialRow;
 use super::{Entry, Trail};
 use crate::explain::step::{Impact, Rank, Sentence, StepDescriber, StepDescription, Weight};
 use crate::model::Event;
@@ -28,17 +27,9 @@ impl Trail {
     ) {
         self.update_to(history, history.cursor());
         let parts = self.last_parts(history.depth(history.cursor()));
-        self.find_outcomes(&parts, history, known);
-    }
 
-    pub(super) fn find_outcomes<'a>(
-        &mut self,
-        parts: &[PartialRow],
-        history: &History,
-        known: impl IntoIterator<Item = &'a StepDescription>,
-    ) {
         let mut missing = Vec::new();
-        for &part in parts {
+        for part in parts {
             for (position, entry) in self.entries(part).iter().enumerate() {
                 if entry.outcome.is_none() {
                     missing.push((entry.moment, part.index, position));

@@ -174,13 +174,12 @@ fn both_rows_of_nodes_have_the_wall_of_a_partition() {
 }
 
 #[test]
-fn denied_votes_have_a_row_for_as_long_as_runs_are_compared() {
+fn denied_votes_have_a_row_whether_or_not_runs_are_compared() {
     let mut app = home_lab("raft", &format!("{START} 5 k 1 c enter →*3 1 k 5 r 5 t →*2 5 c enter"));
-    assert_shows(&mut app, "✗ denied");
-    press(&mut app, "esc");
-    assert!(!narrow_screen(&mut app).contains("✗ denied"));
-    press(&mut app, "v [Compare runs] [Multi-Paxos]");
-    assert_shows(&mut app, "✗ denied");
+    for keys in ["", "esc", "v [Compare runs] [Multi-Paxos]"] {
+        press(&mut app, keys);
+        assert_shows(&mut app, "✗ denied");
+    }
 }
 
 #[test]

@@ -328,7 +328,7 @@ fn esc_closes_the_timeline_before_it_leaves_the_lab() {
 fn a_long_notice_leaves_the_map_whole() {
     let shown = screen(&mut home_lab("raft", "<elect-leader> x [in the minority] c enter → →"), NARROW);
     assert!(
-        ["are cut off from n1", "[n1] leader", "minority"].iter().all(|part| shown.contains(part)),
+        ["are cut off from n1", "[n1] leader", "──╳┃"].iter().all(|part| shown.contains(part)),
         "{shown}"
     );
 }

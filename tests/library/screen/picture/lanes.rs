@@ -62,11 +62,6 @@ fn has_arrow(app: &App, map: &Map, y: u16, message: &ShownMessage) -> bool {
 
 fn has_name(app: &App, text: &str, message: &ShownMessage) -> bool {
     let has = |part: &str| text.contains(&*app.theme.ascii_fallback(part));
-    let is_acknowledgment = message.label.key == "message.raft.append-reply-yes";
-    if is_acknowledgment && has(app.catalog().get("lanes.heartbeat-reply")) {
-        return true;
-    }
-
     ["lane", "gist"].iter().any(|form| {
         let label = app.catalog().fill(&format!("{}-{form}", message.label.key), &message.label.arguments);
         let name = label.split(['(', '[', ':', '：']).next().unwrap().trim();

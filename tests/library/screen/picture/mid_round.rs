@@ -137,9 +137,12 @@ fn active_replication_still_diverges() {
 fn heartbeats_and_their_replies_share_a_row_among_other_messages() {
     for language in [Language::En, Language::Zh] {
         let mut app = App(from_home(&spelled_out("R →*3 W"), WIDE, language));
-        for key in ["message.raft.append-no", "lanes.heartbeat-reply"] {
+        for key in ["message.raft.append-no", "message.raft.append-reply-yes"] {
             let shown = shown(&mut app);
-            assert_eq!(shown.matches(language.catalog().get(key)).count(), 1, "{shown}");
+            // The replies to the write name their index.
+            let rows =
+                shown.lines().filter(|row| row.contains(language.catalog().get(key)) && !row.contains(" 1)"));
+            assert_eq!(rows.count(), 1, "{shown}");
             assert!(!shown.contains("index 0"), "{shown}");
             press(&mut app, "→");
         }

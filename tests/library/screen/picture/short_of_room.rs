@@ -20,7 +20,7 @@ fn every_sender_of_a_shared_row_keeps_a_line() {
     let mut app = from_home("↓ ↓ enter →*4 x 2 c enter → → x enter →");
     for size in [(120, 30), WIDE] {
         let shown = screen(&mut app, size);
-        let row = shown.lines().find(|row| row.contains("heartbeat ok") && row.contains('◁')).expect(&shown);
+        let row = shown.lines().find(|row| row.contains("success") && row.contains('◁')).expect(&shown);
         let (arrows, _) = row.rsplit_once('●').unwrap();
         assert!(arrows.matches('●').count() > 0, "{shown}");
         assert!(arrows.split('●').all(|gap| gap.contains('·')), "{shown}");

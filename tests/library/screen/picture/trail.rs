@@ -4,7 +4,7 @@ use crate::common::tier::Thin;
 use crate::screen::driver::press;
 use crate::screen::harness::{
     App, NARROW, WIDE, assert_screen_snapshot, assert_shows, home_lab, lab, narrow_screen, screen,
-    screen_prose, unframed, until_quiet,
+    screen_prose, until_quiet,
 };
 use crate::screen::picture::whole::played;
 use std::time::Duration;
@@ -14,8 +14,6 @@ use synod::tui::terminal::KeyCode;
 const WRITTEN: &str = "→*4 c enter →*4";
 /// The leader has crashed and restarted while its write is in flight.
 const RESTARTED: &str = "→*4 c enter k r";
-/// The rows of a lab that are blank or only a frame: above the cluster and its clients, the frame's foot, and the words.
-const BLANK_ROWS: usize = 5;
 
 fn row_count(app: &App) -> usize {
     lab(app).run.cache().trail.rows.len()
@@ -41,50 +39,49 @@ fn a_paxos_round_takes_five_rows_and_a_failover_eight() {
 }
 
 #[test]
-fn of_the_futile_elections_of_a_minority_the_latest_are_drawn_and_the_others_counted() {
-    for time_passes in ["`:run 3s` enter", "→*20"].thin(2) {
-        let mut app = home_lab("raft", &format!("→*4 `:partition n1,n2,n3 | n4,n5` enter {time_passes}"));
+fn every_futile_election_of_a_minority_has_its_row() {
+    for time_passes in ["`:run 1s` enter", "→*12"].thin(2) {
+        let app = home_lab("raft", &format!("→*4 `:partition n1,n2,n3 | n4,n5` enter {time_passes}"));
         let history = lab(&app).run.session().history();
-        let lines = history
-            .path(history.cursor())
-            .into_iter()
-            .map(|id| history.moment(id).unwrap().command.to_string());
-        let timeouts = lines.filter(|line| line.contains("election") && !line.contains("n1")).count();
+        let is_timeout = |id: &_| history.moment(*id).unwrap().command.to_string().contains("election");
+        let timeouts: Vec<_> = history.path(history.cursor()).into_iter().filter(is_timeout).collect();
+        assert!(timeouts.len() > 3);
 
-        assert!(row_count(&app) <= 7);
-
-        for height in [24, 30, 36, 43, 50] {
-            let text = screen(&mut app, (120, height));
-            let (drawn, counted) = timeouts_in(&text);
-            assert_eq!(drawn + counted, timeouts, "{text}");
-
-            // A broadcast, the divider with the row above it, and less than an attempt of four rows.
-            let empty_rows = text.lines().filter(|row| unframed(row).replace('┃', "").trim().is_empty());
-            assert!(counted == 0 || empty_rows.count() <= 4 + 2 + 3 + BLANK_ROWS, "{text}");
-        }
+        let rows = &lab(&app).run.cache().trail.rows;
+        let row_of = |id: &_| rows.iter().position(|row| row.steps.contains(&history.depth(*id))).unwrap();
+        assert!(timeouts.iter().map(row_of).is_sorted_by(|upper, lower| upper < lower));
     }
-}
-
-/// The numbers of the past timeouts of n4 and n5 that a screen draws, and that it counts.
-fn timeouts_in(text: &str) -> (usize, usize) {
-    let past = text.lines().take_while(|row| !row.contains("╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌╌"));
-    let drawn = past.filter(|row| row.split_once('┃').is_some_and(|(_, minority)| minority.contains('◷')));
-
-    let counts = text.split("after ").skip(1).filter_map(|rest| rest.split_once(" earlier"));
-    (drawn.count(), counts.map(|(count, _)| count.parse::<usize>().unwrap()).sum())
 }
 
 #[test]
-fn a_futile_ballot_is_drawn_where_there_is_room_and_counted_elsewhere() {
-    let mut app = home_lab("paxos", "→ 1 k 2 k →*6");
-    for (language, count) in [(Language::En, "earlier"), (Language::Zh, "此前")] {
+fn a_short_trail_skips_no_futile_ballot() {
+    let mut app = home_lab("paxos", "1 k 2 k →*7");
+    for language in Language::all() {
         app.language = language;
-        let wide = screen(&mut app, WIDE);
-        assert!(wide.contains("Prepare(2.n4)") && !wide.contains(count), "{wide}");
-
-        let narrow = narrow_screen(&mut app);
-        assert!(!narrow.contains("Prepare(2.n4)") && narrow.contains(count), "{narrow}");
+        let text = narrow_screen(&mut app);
+        let places = [1, 2, 3].map(|round| text.find(&format!("Prepare({round}.n4)")).expect(&text));
+        assert!(places.is_sorted(), "{text}");
     }
+}
+
+#[test]
+fn a_denial_keeps_its_row_and_does_not_split_the_granted_votes() {
+    let mut app = home_lab("raft", "→*4 c enter space k k →*3");
+    let text = narrow_screen(&mut app);
+    assert!(text.contains("denied") && !text.contains("also arrives"), "{text}");
+
+    press(&mut app, "→");
+    let text = screen(&mut app, (120, 50));
+    // One row of votes is that of the first election.
+    assert_eq!([text.matches("denied").count(), text.matches("vote granted").count()], [1, 2], "{text}");
+}
+
+#[test]
+fn short_lanes_give_the_row_of_the_partitions_caption_to_the_trail() {
+    let mut app = home_lab("raft", "→*4 c enter →*2 x enter c enter →*5");
+    let text = narrow_screen(&mut app);
+    assert!(text.contains("RequestVote") && text.contains('┃') && !text.contains("minority"), "{text}");
+    assert!(screen(&mut app, WIDE).contains("minority"));
 }
 
 #[test]
@@ -96,7 +93,7 @@ fn both_compared_runs_draw_their_futile_attempts() {
         .map(|row| (String::from_iter(row.chars().take(100)), String::from_iter(row.chars().skip(100))));
     let (own, other): (String, String) = halves.unzip();
     for half in [own, other] {
-        assert!(half.matches("vote granted").count() >= 3 && !half.contains("earlier"), "{text}");
+        assert!(half.matches("vote granted").count() >= 3, "{text}");
     }
 }
 
@@ -133,12 +130,6 @@ fn playback_shows_the_replies_to_a_restarted_leader() {
         app.tick(Duration::from_millis(50));
     }
     assert_shows_ignored_replies(&mut app);
-}
-
-#[test]
-fn a_timeout_that_the_user_has_forced_is_never_folded() {
-    let app = home_lab("raft", "→*4 `:isolate n4` enter 4 t t t");
-    assert_eq!(row_count(&app), 2 + 1 + 3);
 }
 
 #[test]

@@ -38,21 +38,6 @@ fn a_loss_at_a_crashed_node_is_marked_where_its_lane_is_alive() {
 }
 
 #[test]
-fn folded_timeouts_of_another_node_name_it() {
-    let shown = screen(&mut open("raft nodes=5; kill n1,n2,n3; run 450ms"), NARROW);
-    assert!(shown.contains("after 1 earlier timeout at n5"), "{shown}");
-}
-
-#[test]
-fn the_elections_of_a_member_among_non_members_are_folded() {
-    let mut app = open(
-        "raft nodes=5 option=members=3 seed=1; fire n1 election; settle; partition n1,n2 | n3,n4,n5; run 3s",
-    );
-    row_with(&mut app, &["earlier"]);
-    assert!(lab(&app).run.cache().trail.rows.len() < 8);
-}
-
-#[test]
 fn the_request_of_a_candidate_that_has_given_up_has_a_hollow_tail() {
     let mut app = open(
         "raft; timeout n3; timeout n1; deliver n1>n2; deliver n2>n1; deliver n1>n3 append; deliver n3>n2 vote",
@@ -190,21 +175,19 @@ fn the_page_that_forces_a_configuration_has_room_for_its_labels() {
 }
 
 #[test]
-fn a_dropped_reply_keeps_the_name_that_it_had_in_flight() {
-    // Among other messages, the reply to a heartbeat has a name of its own.
-    let cases = [("→*3 c enter →", true), ("→*4 c enter →", false), ("→*3 space*4", false)];
-    for ((keys, is_named), language) in
-        cases.into_iter().flat_map(|it| [(it, Language::En), (it, Language::Zh)]).thin(3)
-    {
-        let mut app = home_lab("raft", &format!("{keys} d"));
+fn the_reply_to_a_heartbeat_has_one_name_in_flight_after_its_arrival_and_when_it_is_lost() {
+    let runs = ["→*3 c enter →", "→*3 c enter → d", "→*4 c enter space k →*6 c enter →*2 r →*2"];
+    for (keys, language) in runs.into_iter().flat_map(|it| [(it, Language::En), (it, Language::Zh)]).thin(3) {
+        let mut app = home_lab("raft", keys);
         app.language = language;
+        let [name, detail] =
+            ["message.raft.append-reply-yes", "lanes.to-heartbeat"].map(|key| language.catalog().get(key));
 
-        let seen = screen(&mut app, WIDE);
-        let lost = seen.lines().find(|row| row.contains('╳')).unwrap();
-        assert_eq!(
-            lost.contains(language.catalog().get("lanes.heartbeat-reply")),
-            is_named,
-            "{keys}\n{seen}"
-        );
+        let [narrow, wide] = [NARROW, (200, 55)].map(|size| screen(&mut app, size));
+        assert!(narrow.contains(&format!(" {name} ")), "{keys}\n{narrow}");
+        assert!(wide.contains(&format!(" {name} ({detail}) ")), "{keys}\n{wide}");
     }
+
+    let after_write = screen(&mut home_lab("raft", "→*4 c enter → d"), (200, 55));
+    assert!(after_write.contains("success") && !after_write.contains("(heartbeat)"), "{after_write}");
 }

@@ -1,6 +1,6 @@
 //! The walk's rules for the end of a message's flight: whoever has watched a message sees what becomes of it.
 
-use super::frame::{Frame, RawStep, is_refusal, is_reply};
+use super::frame::{Frame, RawStep, is_reply};
 use super::rule::{EVERYWHERE, MULTI_PAXOS, PAXOS, RAFT, Rule, Verdict, each, rule};
 use super::trail::{is_out_of_reach, places};
 use synod::model::{AnyEnvelope, Datum, Event};
@@ -52,9 +52,8 @@ fn arrivals_are_drawn(frame: &Frame<'_>) -> Verdict {
 
     let is_watched = |raw: &&RawStep| {
         let Some(message) = raw.delivered() else { return false };
-        let is_denied_vote = message.kind().script_name == "vote-reply" && is_refusal(message);
         let is_heartbeat_reply = answers_heartbeat(message, frame) || answers_idle_repetition(message, frame);
-        let is_excepted = is_denied_vote || is_heartbeat(message) || is_heartbeat_reply;
+        let is_excepted = is_heartbeat(message) || is_heartbeat_reply;
 
         let is_new = raw.step.number > frame.before.facts.step;
         !is_excepted

@@ -33,11 +33,7 @@ pub const RULES: &[Rule] = &[
         &[RAFT, PAXOS, MULTI_PAXOS],
         late_tails_are_hollow,
     ),
-    untidy(
-        "Trail: a denied vote repeats the mark of its request, or a key leaves no row",
-        &[RAFT],
-        denials_are_drawn_once,
-    ),
+    rule("Trail: a denial that changes nothing splits the granted votes", &[RAFT], granted_votes_share_a_row),
     rule(
         "Picture: a result is cut off, or a line passes the wall at which it is lost",
         EVERYWHERE,
@@ -63,9 +59,6 @@ pub const RULES: &[Rule] = &[
     untidy("Trail: it lacks the message that the words lead with", EVERYWHERE, lead_is_drawn),
 ];
 
-/// How many of the last rows even a small screen has.
-const ROWS_IN_VIEW: usize = 6;
-
 /// The index of each drawn step's row.
 pub fn places(frame: &Frame<'_>) -> BTreeMap<u64, usize> {
     let rows = frame.lab.run.cache().trail.rows.iter().enumerate();
@@ -77,12 +70,10 @@ fn drawn<'a>(frame: &Frame<'a>) -> Vec<(&'a RawStep, usize)> {
     places(frame).into_iter().map(|(number, row)| (frame.step(number), row)).collect()
 }
 
-/// Whether a step may belong to a row that has left the top of the trail, or that a count of timeouts stands for.
+/// Whether a step may belong to a row that has left the top of the trail.
 pub fn is_out_of_reach(number: u64, frame: &Frame<'_>) -> bool {
     let rows = &frame.lab.run.cache().trail.rows;
-    let is_above_top = rows.len() >= 48 && number < rows[16].steps[0];
-    let next = rows.iter().find(|row| row.steps[0] > number);
-    is_above_top || next.is_some_and(|row| row.omitted_timeouts > 0)
+    rows.len() >= 48 && number < rows[16].steps[0]
 }
 
 fn changes_are_drawn(frame: &Frame<'_>) -> Verdict {
@@ -179,10 +170,25 @@ fn faults_keep_their_place(frame: &Frame<'_>) -> Verdict {
     })
 }
 
+fn is_vote_reply(raw: &RawStep) -> bool {
+    raw.delivered().is_some_and(|it| it.kind().script_name.ends_with("vote-reply"))
+}
+
+fn is_granted_vote(raw: &RawStep) -> bool {
+    is_vote_reply(raw) && !raw.message().is_some_and(is_refusal)
+}
+
+fn is_idle_denial(raw: &RawStep) -> bool {
+    is_vote_reply(raw) && !is_granted_vote(raw) && !raw.has_effect
+}
+
+/// Only a granted vote may stand above an earlier step of its lane, if that is a denial that changes nothing.
 fn lanes_are_in_order(frame: &Frame<'_>) -> Verdict {
-    let mut last_rows = BTreeMap::new();
-    each(drawn(frame), |(raw, row)| {
-        raw.node().is_none_or(|node| last_rows.insert(node, row).is_none_or(|earlier| earlier <= row))
+    let drawn = drawn(frame);
+    each(drawn.iter().enumerate(), |(position, (raw, row))| {
+        let mut passed =
+            drawn[..position].iter().filter(|(other, below)| below > row && other.node() == raw.node());
+        raw.node().is_none() || passed.all(|(other, _)| is_idle_denial(other) && is_granted_vote(raw))
     })
 }
 
@@ -209,36 +215,22 @@ fn late_tails_are_hollow(frame: &Frame<'_>) -> Verdict {
     each(verdicts, |is_hollow| is_hollow)
 }
 
-fn denials_are_drawn_once(frame: &Frame<'_>) -> Verdict {
-    let places = places(frame);
-    let is_idle_denial = |raw: &RawStep| {
-        !raw.has_effect
-            && raw.delivered().is_some_and(|it| it.kind().script_name == "vote-reply" && is_refusal(it))
-    };
-    let (denials, others): (Vec<_>, Vec<_>) = frame.new_steps().iter().partition(|raw| is_idle_denial(raw));
-    let has_other_row = others
-        .iter()
-        .filter(|raw| raw.step.drop_cause.is_none())
-        .any(|raw| places.contains_key(&raw.step.number));
-    let rows = &frame.lab.run.cache().trail.rows;
-    let is_mark_in_view = |denial: &u64| {
-        places
-            .get(&frame.step(*denial).message().unwrap().sent_in_step())
-            .is_some_and(|request| request + ROWS_IN_VIEW >= rows.len())
-    };
-    let is_repetition = |row: usize| {
-        rows[row].steps.iter().all(|step| is_idle_denial(frame.step(*step)) && is_mark_in_view(step))
-    };
-
-    // One that the user has just seen in flight is drawn until the next key, and so are those that the words lead with.
-    each(denials, |denial| match places.get(&denial.step.number) {
-        Some(_) if denial.message().unwrap().sent_in_step() <= frame.before.facts.step => true,
-        Some(row) => !has_other_row || !is_repetition(*row) || is_idle_denial(frame.explained()),
-        None => {
-            places.contains_key(&denial.message().unwrap().sent_in_step())
-                && places.keys().any(|number| *number > frame.before.facts.step)
-        }
-    })
+/// Two votes for one candidate and term are in one row, if only its idle denials have arrived between them.
+fn granted_votes_share_a_row(frame: &Frame<'_>) -> Verdict {
+    let drawn = drawn(frame);
+    let (denials, others): (Vec<_>, Vec<_>) = drawn.iter().partition(|(raw, _)| is_idle_denial(raw));
+    let split = others.array_windows().filter(|[(first, _), (second, _)]| {
+        let between = first.step.number + 1..second.step.number;
+        let own_denials = denials
+            .iter()
+            .filter(|(raw, _)| between.contains(&raw.step.number) && raw.node() == first.node());
+        let are_alike = first.node() == second.node() && first.contents == second.contents;
+        is_granted_vote(first)
+            && are_alike
+            && !between.is_empty()
+            && own_denials.count() == between.clone().count()
+    });
+    each(split, |[(_, first_row), (_, second_row)]| first_row == second_row)
 }
 
 fn picture_is_legible(frame: &Frame<'_>) -> Verdict {
@@ -402,8 +394,7 @@ fn late_messages_are_late(frame: &Frame<'_>) -> Verdict {
 fn lost_elections_have_no_count(frame: &Frame<'_>) -> Verdict {
     let counts = results(frame).filter(|result| {
         let is_awaited = |node| frame.in_flight().any(|it| it.from() == node || it.to() == node);
-        let is_vote = |raw: &&RawStep| raw.message().unwrap().kind().script_name.ends_with("vote-reply");
-        result.deliveries.iter().all(is_vote) && !result.nodes.iter().any(is_awaited)
+        result.deliveries.iter().all(|raw| is_vote_reply(raw)) && !result.nodes.iter().any(is_awaited)
     });
     each(counts, |result| !prints(result.text, "quorum") || !frame.shows(frame.layout.map, result.text))
 }
