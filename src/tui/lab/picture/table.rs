@@ -14,7 +14,8 @@ use crate::tui::list::step_clamped;
 use crate::tui::widgets::frame::has_frames;
 use crate::tui::widgets::hit_map::HitMap;
 use crate::tui::widgets::node_table::{TableAreas, TableView, bands};
-use crate::tui::widgets::paint::{Painter, to_area, to_rect};
+use crate::tui::widgets::paint::{Painter, below, to_area, to_rect};
+use crate::util::text_layout::width;
 use ratatui::layout::Rect;
 
 /// The rows for the bands of two ballots, and for those of three.
@@ -177,7 +178,14 @@ pub(crate) fn draw(
     };
 
     if let Some(places) = band_places(area, painter.buffer.area, cards, cx) {
-        bands::draw(&view, painter, area, &places);
+        // A frame has the headings in its edge. Without one, they take a row that no ballot needs.
+        let has_spare_row = area.height > band_rows(cx).wanted && !needs_observation_row(cx);
+        let has_headings = places.is_below_cards && has_spare_row && !has_frames(painter.buffer.area);
+        if has_headings {
+            let headings = acceptor_headings(area, painter.buffer.area, cards, cx);
+            draw_headings(painter, area, &cx.catalog.format(&table.title), &headings);
+        }
+        bands::draw(&view, painter, below(area, has_headings.into()), &places);
     } else {
         let areas = view.draw(painter, area);
         record_table_clicks(painter, areas, cx);
@@ -204,6 +212,22 @@ pub(crate) fn acceptor_headings(
     let mut columns = places.map_or_default(|places| places.cells);
     columns.retain(|(node, _)| cx.run.facts().config.acceptors().contains(*node));
     columns
+}
+
+/// Names the acceptors in the first row of an area. The title follows them, if it fits.
+pub(crate) fn draw_headings(painter: &mut Painter<'_>, area: Rect, title: &str, headings: &[(NodeId, Rect)]) {
+    let style = painter.theme.strong.not_dim();
+    for (node, column) in headings {
+        let name = format!(" {} ", painter.catalog.names().of(*node));
+        let x = column.x + column.width.saturating_sub(width(&name) as u16).div_ceil(2);
+        painter.put(area, (x, area.y), &name, style);
+    }
+
+    let title = format!(" {title} ");
+    let x = headings.last().map_or(area.x, |(_, last)| last.right()) + 1;
+    if x + (width(&title) as u16) < area.right() {
+        painter.put(area, (x, area.y), &title, style);
+    }
 }
 
 /// Whether a further row would go to observations. The bands would fill it with another ballot unless a value is lost.

@@ -100,7 +100,7 @@ pub fn fate_of_promise(
     steps.iter().flat_map(|step| &step.sent).find(|sent| is_promise(&***sent))?;
 
     let counts = |node: &NodeFacts, from| matches!(node.field("promises"), Some(Datum::Nodes(set)) if set.contains(from));
-    let (mut counted, mut uncounted) = (synod::model::NodeSet::default(), None);
+    let (mut counted, mut has_arrived) = (synod::model::NodeSet::default(), false);
     for step in steps.iter().filter(|step| matches!(step.event, Event::Deliver(_))) {
         let Some(promise) = step.message.as_deref().filter(|message| is_for_ballot(*message)) else {
             continue;
@@ -109,14 +109,14 @@ pub fn fate_of_promise(
         if !counts(before, promise.from()) && counts(after, promise.from()) {
             counted.insert(promise.from());
         } else if promise.from() == acceptor {
-            uncounted = Some(if counted.len() >= now.config.quorum() { "-late" } else { "-unused" });
+            has_arrived = true;
         }
     }
 
     Some(if counted.contains(acceptor) {
         ""
-    } else if let Some(fate) = uncounted {
-        fate
+    } else if has_arrived {
+        "-late"
     } else if now.messages.iter().any(|flight| is_promise(&*flight.message)) {
         "-in-flight"
     } else {
@@ -135,8 +135,7 @@ fn misjudged_promise(app: &State, screen: &str) -> Option<String> {
             key => key.strip_prefix("table.promise").or(key.strip_prefix("table.report"))?,
         };
         let fate = fate_of_promise(ballot, acceptor, &steps, &now)?;
-        // The table may have forgotten the majority, and a late promise is unused too.
-        (mark != fate && (mark, fate) != ("-unused", "-late"))
+        (mark != fate)
             .then(|| format!("{acceptor}'s promise{fate} for {ballot} is shown as {}", tile.text.key))
     })
 }
@@ -306,8 +305,8 @@ fn a_promise_is_marked_while_in_flight_and_once_it_is_lost_or_outlived() {
     let mut app = home_lab("paxos", "");
     for (commands, row) in [
         ("request n5 Kiki; deliver n5>n1,n2,n3", "promise sent promise sent promise sent 1.n5"),
-        ("deliver n1>n5; drop n2>n5", "promised reply lost promise sent 1.n5"),
-        ("crash n5; restart n5; deliver n3>n5", "promised reply lost promise unused 1.n5"),
+        ("deliver n1>n5; drop n2>n5", "promised promise lost promise sent 1.n5"),
+        ("crash n5; restart n5; deliver n3>n5", "promised promise lost late promise 1.n5"),
     ] {
         for command in commands.split("; ") {
             press(&mut app, &format!("`:{command}` enter"));
@@ -332,7 +331,7 @@ fn a_side_counts_no_crashed_member() {
         "",
     );
     assert_eq!(faults(&mut app), [""; 0]);
-    assert_shows(&mut app, "all down partition all down");
+    assert!(crate::screen::harness::screen_prose(&mut app, (80, 30)).contains("all down partition all down"));
 }
 
 #[test]
@@ -356,4 +355,20 @@ fn a_rejection_in_the_lab_uncovers_no_answered_request() {
         assert_eq!(faults(&mut app), [""; 0]);
     }
     assert!(!narrow_screen(&mut app).contains("confirmed"));
+}
+
+#[test]
+fn a_proposers_card_does_not_know_that_its_value_is_chosen() {
+    let mut app = visit("paxos-four-messages/every-value", "space space", Language::En);
+    assert!(
+        facts(&app)
+            .unwrap()
+            .nodes
+            .iter()
+            .filter(|node| node.field("accepted_value") != Some(Datum::Nothing))
+            .count()
+            > 1
+    );
+    let shown = crate::screen::harness::narrow_screen(&mut app);
+    assert!(shown.contains("wants Momo") && !shown.contains("│Momo chosen"), "{shown}");
 }

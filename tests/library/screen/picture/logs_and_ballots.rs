@@ -171,7 +171,7 @@ fn nine_nodes_have_a_column_for_each_ballot() {
         &[
             "n6 2.n9 X in 1.n1 – accepted X reported X ◂",
             "n7 2.n9 X in 1.n1 – accepted X reporting X",
-            "both majorities",
+            "◂ in both",
             "1.n1: X",
         ],
     );

@@ -88,10 +88,7 @@ fn participants_that_all_abort_a_committed_transaction_violate_atomicity() {
 fn a_ballot_that_its_own_proposer_replaced_is_not_called_preempted() {
     let lines = ["request n1 X", "step 3", "fire n1 retry", "deliver n1>n2 prepare", "deliver n1>n3 prepare"];
     let shown = screen_prose(&mut app(session("paxos", &[], &lines), Language::En), WIDE);
-    assert!(
-        shown.contains("promise in flight promise in flight 1.n1") && !shown.contains("preempted"),
-        "{shown}"
-    );
+    assert!(shown.contains("promise sent promise sent 1.n1") && !shown.contains("preempted"), "{shown}");
 }
 
 #[test]

@@ -133,13 +133,22 @@ fn a_value_that_a_majority_reports_from_one_ballot_is_called_chosen() {
 }
 
 #[test]
-fn a_promise_that_was_not_counted_names_the_majority_only_if_its_ballot_had_one() {
-    assert_says(&mut home_lab("paxos", "→*3"), "after majority promised promised", "unused");
+fn a_promise_that_was_not_counted_is_late_whether_or_not_its_ballot_had_a_majority() {
+    let mut app = home_lab("paxos", "→*3 space space k k");
+    assert_shows(&mut app, "n1 n2 n3 Ballots late promise accepted X accepted X 1.n4");
 
     let mut duel = missions::open("duel", Language::En);
     press(&mut duel, "3 c enter →*2 1 t →");
-    assert_shows(&mut duel, "promise unused promise unused promise unused 1.n1");
-    assert_shows(&mut duel, "promised after majority promised 1.n3");
+    assert_shows(&mut duel, "late promise late promise late promise 1.n1");
+    assert_shows(&mut duel, "promised late promise promised 1.n3");
+}
+
+#[test]
+fn a_count_of_further_remarks_does_not_look_like_a_deposit() {
+    let mut app = App(crate::screen::app::touch::open("wait-or-not", Language::En));
+    crate::screen::harness::until_quiet(&mut app);
+    press(&mut app, "enter");
+    assert_shows(&mut app, "n2 lacks it (and 20 more)");
 }
 
 #[test]

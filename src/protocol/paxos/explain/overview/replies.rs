@@ -5,7 +5,7 @@
 
 use super::{ballot_of, messages, promised, proposed_value};
 use crate::model::overview::{OverviewInput, Tile};
-use crate::model::{AnyEnvelope, Ballot, Datum, Event, MessageId, NodeSet, UiText};
+use crate::model::{AnyEnvelope, Ballot, Datum, Event, MessageId, UiText};
 use crate::protocol::paxos::fields::PROMISES;
 use crate::protocol::paxos::message::{PROMISE, REFUSE};
 use crate::protocol::paxos::rules::NO_PROMISE;
@@ -23,8 +23,6 @@ enum Fate {
     Lost,
     InFlight,
     /// It arrived when its proposer was no longer collecting promises for that ballot.
-    Unused,
-    /// The same, after the proposer had counted a majority.
     Late,
     Counted,
 }
@@ -65,21 +63,13 @@ fn promises<'a>(source: &OverviewInput<'a>) -> Promises<'a> {
 
     let sent = messages(source).filter(|message| *message.kind() == PROMISE);
     let sent: BTreeMap<MessageId, &dyn AnyEnvelope> = sent.map(|promise| (promise.id(), promise)).collect();
-    let mut counted: BTreeMap<Ballot, NodeSet> = BTreeMap::new();
     for step in source.recent_steps {
         let Event::Deliver(id) = step.event else { continue };
-        let Some(&promise) = sent.get(&id) else { continue };
-        let Some(ballot) = ballot_of(promise) else { continue };
+        if !sent.contains_key(&id) {
+            continue;
+        }
 
-        let promisers = counted.entry(ballot).or_default();
-        let fate = if step.has_changed(&PROMISES, source.facts) {
-            promisers.insert(promise.from());
-            Fate::Counted
-        } else if promisers.is_majority_of(source.facts.config.acceptors()) {
-            Fate::Late
-        } else {
-            Fate::Unused
-        };
+        let fate = if step.has_changed(&PROMISES, source.facts) { Fate::Counted } else { Fate::Late };
         fates.entry(id).and_modify(|known| *known = fate.max(*known)).or_insert(fate);
     }
 
@@ -111,7 +101,6 @@ fn promise_tile(
                 Fate::Counted if is_outranked(promise, ballot, promises, source) => "table.older-report",
                 Fate::Counted => "table.reported",
                 Fate::Late => "table.report-late",
-                Fate::Unused => "table.report-unused",
                 Fate::InFlight => "table.report-in-flight",
                 Fate::Lost => "table.report-lost",
             };
@@ -120,13 +109,12 @@ fn promise_tile(
         _ => UiText::plain(match fate {
             Fate::Counted => "table.promised",
             Fate::Late => "table.promise-late",
-            Fate::Unused => "table.promise-unused",
             Fate::InFlight => "table.promise-in-flight",
             Fate::Lost => "table.promise-lost",
         }),
     };
 
-    let hue = if matches!(fate, Fate::Late | Fate::Unused | Fate::Lost) { NO_HUE } else { ballot.hue() };
+    let hue = if matches!(fate, Fate::Late | Fate::Lost) { NO_HUE } else { ballot.hue() };
     Tile { marks_uncounted_promise: fate != Fate::Counted, ..reply_tile(text, hue) }
 }
 

@@ -320,9 +320,6 @@ fn band(key: &str) -> Option<Check> {
         },
         "table.promise-lost" | "table.report-lost" => |claim| has_fate(claim, "-lost"),
         "table.promise-late" => |claim| has_fate(claim, "-late"),
-        "table.promise-unused" | "table.report-unused" => {
-            |claim| has_fate(claim, "-unused") || has_fate(claim, "-late")
-        }
         "table.promise-in-flight" => |claim| has_fate(claim, "-in-flight"),
         "table.report-late" => |claim| has_reported(claim) && has_fate(claim, "-late"),
         "table.report-in-flight" => |claim| has_reported(claim) && has_fate(claim, "-in-flight"),
