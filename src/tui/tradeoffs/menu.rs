@@ -63,12 +63,11 @@ impl Entry {
 }
 
 impl Tradeoffs {
-    /// Selects an entry of the open menu, if it has one with this index.
-    pub(crate) fn select_entry(&mut self, index: usize, catalog: &MessageCatalog) {
-        let has_entry = self.open_menu(catalog).is_some_and(|menu| index < menu.entries.len());
-        if has_entry && let Some((_, selected)) = &mut self.menu {
-            *selected = index;
-        }
+    /// Selects an entry of the open menu, if it has one with this index. Returns the one that was selected.
+    pub(crate) fn select_entry(&mut self, index: usize, catalog: &MessageCatalog) -> Option<usize> {
+        let has_entry = index < self.open_menu(catalog)?.entries.len();
+        let (_, selected) = self.menu.as_mut().filter(|_| has_entry)?;
+        Some(std::mem::replace(selected, index))
     }
 
     pub(super) fn open_menu(&self, catalog: &MessageCatalog) -> Option<Menu> {

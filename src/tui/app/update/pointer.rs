@@ -1,7 +1,8 @@
 //! Handles the mouse.
 //!
-//! In a menu, pointing at an item selects it, which shows its description, and one click opens it. In the picture of the
-//! lab, the first click selects and the second one opens, if there is anything to open.
+//! In a menu, pointing at an item describes it, and one click opens it. Pointing chooses nothing: when the pointer leaves
+//! the items, the selection is back where it was, so that the footer acts on that. Where there is more to do with a thing
+//! than to open it, as in the lab's picture and among the featured bugs, the first click selects and the second one opens.
 
 use super::{cancel_offer, interrupt_command, perform};
 use crate::tui::action::{LabCommand, LinkChoice, UiCommand};
@@ -12,6 +13,7 @@ use crate::tui::lab::Lab;
 use crate::tui::lab::overlay::Overlay;
 use crate::tui::lab::panes::{Pane, Target};
 use crate::tui::terminal::{KeyCode, MouseButton, MouseEvent, MouseEventKind};
+use std::mem::replace;
 
 /// A click performs the key whose label it hits, or selects what it hits.
 pub fn mouse(state: &mut State, mouse: MouseEvent) {
@@ -30,6 +32,7 @@ pub fn mouse(state: &mut State, mouse: MouseEvent) {
         return;
     }
     state.notice = None;
+    state.chosen_item = None;
     let previous_click = state.last_click.take();
 
     match mouse.kind {
@@ -66,12 +69,13 @@ fn click(state: &mut State, previous_click: Option<UiCommand>, command: UiComman
         return press(state, KeyCode::Enter);
     }
 
-    // A click on a featured bug shows it failing. Its digit injects it.
-    if let UiCommand::OpenIndex(index) = command
+    // A click on the selected bug shows it failing, if it can.
+    if let UiCommand::SelectIndex(index) = command
         && let Some(Overlay::Menu(menu)) = state.screens.overlay()
-        && let Some(watch) = state.screens.lab().and_then(|lab| menu.play_demo_command(index, &lab.run))
+        && menu.selected == index
     {
-        return perform(state, watch);
+        let watch = state.screens.lab().and_then(|lab| menu.play_demo_command(index, &lab.run));
+        return perform(state, watch.unwrap_or(UiCommand::OpenSelected));
     }
 
     if command != UiCommand::Help {
@@ -100,21 +104,25 @@ fn enter_acts_on(command: &UiCommand, lab: &Lab) -> bool {
     }
 }
 
-/// Selects the menu item under the pointer.
+/// Selects the menu item under the pointer, or else the chosen one again.
 fn hover(state: &mut State, mouse: MouseEvent) {
-    let Some(&UiCommand::OpenIndex(index)) = state.hit_map.command_at(mouse.column, mouse.row) else {
-        return;
-    };
-    let catalog = &state.catalog_with_node_names();
+    if let Some(&UiCommand::OpenIndex(index)) = state.hit_map.command_at(mouse.column, mouse.row) {
+        let earlier = select_item(state, index);
+        state.chosen_item = state.chosen_item.or(earlier);
+    } else if let Some(chosen) = state.chosen_item.take() {
+        select_item(state, chosen);
+    }
+}
 
-    // Another menu may have opened since the last frame, so the index is checked.
+/// Returns the item that was selected. Another menu may have opened since the last frame, so the index is checked.
+fn select_item(state: &mut State, index: usize) -> Option<usize> {
+    let catalog = &state.catalog_with_node_names();
     if let Some(Overlay::Menu(menu)) = state.screens.overlay_mut() {
-        if index < menu.visible_items().len() {
-            menu.selected = index;
-        }
+        (index < menu.visible_items().len()).then(|| replace(&mut menu.selected, index))
     } else if let Some(screen) = state.screens.tradeoffs_mut() {
-        screen.select_entry(index, catalog);
-    } else if state.is_home() && index < state.home.items(state.language).len() {
-        state.home.selected = index;
+        screen.select_entry(index, catalog)
+    } else {
+        let has_item = state.is_home() && index < state.home.items(state.language).len();
+        has_item.then(|| replace(&mut state.home.selected, index))
     }
 }

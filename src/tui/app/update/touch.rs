@@ -14,6 +14,7 @@ pub fn press(state: &mut State, button: &Item) {
     }
     state.notice = None;
     state.last_click = None;
+    state.chosen_item = None;
 
     if button.commands != [UiCommand::Help] {
         // The buttons of the menu act on the screen below it.

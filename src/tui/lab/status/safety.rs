@@ -86,3 +86,10 @@ pub(crate) fn injected_bugs(cx: PaneContext<'_>, wording: Wording) -> String {
 pub fn violation(cx: PaneContext<'_>) -> Option<String> {
     Some(describe::violation(cx.run.shown_violation()?, cx.catalog))
 }
+
+/// Says that the goal of a trial is reached, if it is.
+pub(crate) fn trial_success(cx: PaneContext<'_>, wording: Wording) -> Option<String> {
+    let is_reached = cx.run.bug_trial()?.open_goal(cx.run.facts()).is_none();
+    let text = wording.format(&"failure.goal-reached".into(), cx.catalog);
+    is_reached.then(|| format!("{} {text}", cx.theme.glyphs.yes))
+}

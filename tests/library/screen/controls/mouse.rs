@@ -29,14 +29,19 @@ fn items(state: &mut State) -> Vec<(usize, Area)> {
         .collect()
 }
 
+fn point_at(state: &mut State, column: u16, row: u16) {
+    update::mouse(
+        state,
+        MouseEvent { kind: MouseEventKind::Moved, column, row, modifiers: KeyModifiers::NONE },
+    );
+    render(state);
+}
+
 /// Points at each item, and returns the index of the last.
 fn assert_items_stay(state: &mut State, keys: &str) -> usize {
     let before = items(state);
     for (_, Area { column, row, .. }) in before.clone() {
-        update::mouse(
-            state,
-            MouseEvent { kind: MouseEventKind::Moved, column, row, modifiers: KeyModifiers::NONE },
-        );
+        point_at(state, column, row);
         assert_eq!(items(state), before, "{keys} at {:?}", state.size);
     }
     before.last().unwrap_or_else(|| panic!("{keys} shows no item at {:?}", state.size)).0
@@ -45,7 +50,7 @@ fn assert_items_stay(state: &mut State, keys: &str) -> usize {
 #[test]
 fn pointing_selects_an_item_of_a_lab_menu_and_moves_none() {
     // `↑` goes to the last item, which scrolls a long menu.
-    for keys in ["N", "x", "v ↑", "b", "f ↑", "N [Options] ↑"].thin(3) {
+    for keys in ["N", "x", "v ↑", "b ↑", "f ↑", "N [Options] ↑"].thin(3) {
         for (size, language) in SIZES.into_iter().zip([Language::En, Language::Zh, Language::En]) {
             let mut app = home_lab("raft", "");
             (app.size, app.language) = (size, language);
@@ -67,6 +72,31 @@ fn pointing_moves_no_item_of_the_home_screen_or_a_tradeoff() {
             assert!(!state.is_home() || state.home.selected == last);
         }
     }
+}
+
+#[test]
+fn a_pointer_that_crosses_a_menu_leaves_the_chosen_item_selected() {
+    let labs = ["N ↓", "x ↓", "v ↓", "b ↓ ↓", "f ↓"].map(|keys| ("lab=cluster raft", keys));
+    for (address, keys) in [("", "↓ ↓"), ("wait-or-not", "o ↓")].into_iter().chain(labs) {
+        let mut app = App(open(address, Language::En));
+        app.size = LAPTOP;
+        press(&mut app, keys);
+        let (before, (_, first)) = (screen(&mut app, LAPTOP), items(&mut app)[0]);
+        for row in 0..LAPTOP.1 {
+            point_at(&mut app, first.column, row);
+        }
+        assert_eq!(screen(&mut app, LAPTOP), before);
+    }
+}
+
+#[test]
+fn a_key_chooses_the_item_under_the_pointer() {
+    let mut app = home_lab("raft", "N");
+    let (index, item) = items(&mut app)[2];
+    point_at(&mut app, item.column, item.row);
+    press(&mut app, "↓");
+    point_at(&mut app, 0, 0);
+    assert_eq!(menu(&app).selected, index + 1);
 }
 
 #[test]
@@ -136,8 +166,10 @@ fn progress_can_be_exported_from_a_built_in_lesson_and_from_home() {
 }
 
 #[test]
-fn a_click_on_a_featured_bug_shows_it_failing() {
+fn a_click_selects_a_featured_bug_and_the_next_one_shows_it_failing() {
     let mut app = home_lab("raft", "b");
+    click(&mut app, LAPTOP, "Vote without comparing logs");
+    assert_eq!(menu(&app).selected, 3);
     click(&mut app, LAPTOP, "Vote without comparing logs");
     let shown = screen(&mut app, LAPTOP);
     assert!(shown.lines().next().unwrap().contains("Vote without comparing logs"), "{shown}");

@@ -315,14 +315,24 @@ fn a_trial_starts_on_the_cluster_of_its_story_with_a_goal_and_the_keys_for_its_m
 }
 
 #[test]
-fn the_goal_of_a_trial_goes_when_it_is_reached() {
+fn a_trial_says_when_its_goal_is_reached() {
     let mut app = from_home(Language::En, "t → 3 t");
-    for _ in 0..6 {
-        press(&mut app, "→");
-    }
+    assert!(!screen(&mut app, NARROW).contains("reached"));
+    press(&mut app, "→*3");
     let violations = &lab(&app).run.facts().safety.violations;
     assert!(violations.iter().any(|violation| violation.guarantee == "election_safety"));
     assert!(!screen(&mut app, NARROW).contains("Try to cause"));
+    assert_shows(&mut app, "✓ You have reached the goal.");
+    assert_eq!(text(&panel(&app).notice.unwrap()), "✓ Goal reached.");
+    app.language = Language::Zh;
+    assert_shows(&mut app, "✓ 目标已达成。");
+
+    let mut timer_bug = from_home(Language::En, "↓*8 t");
+    while screen(&mut timer_bug, NARROW).contains("no leader before term 3") {
+        press(&mut timer_bug, "→");
+    }
+    assert_shows(&mut timer_bug, "✓ You have reached the goal.");
+    assert!(!screen(&mut from_home(Language::En, "↓*8 t g"), NARROW).contains("reached"));
 }
 
 #[test]

@@ -61,8 +61,9 @@ impl Menu {
     /// The items without their descriptions, which stand below the handler.
     fn featured_list(&self, cx: PaneContext<'_>) -> List {
         let mut list = self.list_of(self.items.iter(), cx);
-        for item in &mut list.items {
+        for (index, item) in list.items.iter_mut().enumerate() {
             item.description.clear();
+            item.click = Some(self.featured_click(index));
         }
         list
     }
