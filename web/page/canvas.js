@@ -5,6 +5,8 @@ const FONT = 'ui-monospace, Menlo, Consolas, "DejaVu Sans Mono", "Noto Sans Mono
 const BOLD = 1, DIM = 2, ITALIC = 4, UNDERLINED = 8, CROSSED = 256;
 /** How many numbers describe one cell. */
 const CELL = 4;
+/** The columns that the lab needs. In a narrower picture, the font shrinks. */
+const MIN_COLUMNS = 40;
 
 const canvas = /** @type {HTMLCanvasElement} */ (document.getElementById("screen"));
 const pen = /** @type {CanvasRenderingContext2D} */ (canvas.getContext("2d", { alpha: false }));
@@ -26,7 +28,7 @@ function measure(width, height) {
   const dots = devicePixelRatio, size = width < 600 ? 13 : isLow ? 14.5 : 16;
   pen.font = `100px ${FONT}`;
   const ratio = pen.measureText("M").width / 100;
-  const wide = Math.max(5, Math.round(size * dots * ratio));
+  const wide = Math.max(5, Math.min(Math.round(size * dots * ratio), Math.floor(width * dots / MIN_COLUMNS)));
   const high = Math.round(wide / ratio * 1.25 / 2) * 2;
   canvas.width = Math.round(width * dots);
   canvas.height = Math.round(height * dots);
@@ -34,6 +36,7 @@ function measure(width, height) {
   canvas.style.height = `${height}px`;
   const columns = Math.max(1, Math.floor(canvas.width / wide)), rows = Math.max(1, Math.floor(canvas.height / high));
   Object.assign(grid, { columns, rows, wide, high, size: wide / ratio, dots });
+  app.style.setProperty("--row-height", `${Math.ceil(high / dots * 4) / 4}px`);
   shown = new Uint32Array(columns * rows * CELL);
   widths.clear();
 }

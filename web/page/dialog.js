@@ -1,5 +1,6 @@
 // @ts-check
 // The dialog that offers a link, or says what is wrong with one. `web/src/link.rs` supplies its texts.
+// On a touch screen, Back closes it, and any menu or form.
 
 /**
  * @typedef {{ address: string, copy: string, copied: string, not_copied: string, if_local: string }} Link
@@ -31,6 +32,50 @@ function showDialog({ title, text, close, link }) {
     buttons.append(copyButton);
   }
   if (!dialog.open) dialog.showModal();
+  queueMicrotask(keepMenuEntry);
+}
+
+/**
+ * The history entry that an open menu adds, while it is the current one. It is a copy of the entry before it, and the URL
+ * waits until it has been left. @type {{ hash: string, isBeingLeft: boolean } | null}
+ */
+let menuEntry = null;
+
+/** Adds the entry when a menu has opened, and leaves it when the menu has closed. */
+function keepMenuEntry() {
+  const isOpen = panel !== null && (dialog.open || panel.screen === "menu");
+  if (isOpen && !menuEntry && !history.state?.isMenu) {
+    writeAddress();
+    if (isGoingBack) return;
+    history.pushState({ ...history.state, isMenu: true }, "");
+  }
+  // Forward or a reload may also have led to such an entry.
+  if (history.state?.isMenu && !menuEntry) [menuEntry, isGoingBack] = [{ hash: location.hash, isBeingLeft: false }, true];
+  if (!isOpen && menuEntry?.isBeingLeft === false) {
+    menuEntry.isBeingLeft = true;
+    history.back();
+  }
+}
+
+/** Lets the URL change again when a menu's entry has been left, and closes the menu if Back has done that. */
+function leaveMenuEntry() {
+  setTimeout(keepMenuEntry);
+  if (!menuEntry) return;
+  const { hash, isBeingLeft } = menuEntry;
+  [menuEntry, isGoingBack] = [null, false];
+
+  if (!isBeingLeft) {
+    // A link to another address closes the menu by itself.
+    if (hash !== location.hash) return;
+    if (dialog.open) dialog.close();
+    else act("back", () => (give("close"), program.press()));
+  }
+  writeAddress();
+}
+
+function listenToBack() {
+  addEventListener("popstate", leaveMenuEntry);
+  dialog.addEventListener("close", keepMenuEntry);
 }
 
 /** Returns whether the text was copied. @param {string} text */

@@ -110,21 +110,21 @@ function down(event) {
   Object.assign(finger, { x: event.clientX, y: event.clientY, from: event.clientY, isDragging: false });
 }
 
-/** The cell below the mouse. */
-let hoveredCell = "";
+/** The cell below the mouse, and whether it belongs to the item of a menu. */
+const hovered = { cell: "", isMenuItem: false };
 
-/** Shows what can be clicked, and selects the item of a menu. @param {PointerEvent} event */
-function hover(event) {
-  const at = cell(event);
-  if (hasStopped || String(at) === hoveredCell) return;
-  hoveredCell = String(at);
+/** Shows what can be clicked, and describes the item of a menu until the pointer leaves it. @param {[number, number]} at */
+function hover(at) {
+  if (hasStopped || String(at) === hovered.cell) return;
+  const wasMenuItem = hovered.isMenuItem;
+  Object.assign(hovered, { cell: String(at), isMenuItem: Boolean(program.is_menu_item(...at)) });
   canvas.style.cursor = program.is_target(...at) ? "pointer" : "";
-  if (program.is_menu_item(...at)) act("hover", () => program.hover(...at));
+  if (wasMenuItem || hovered.isMenuItem) act("hover", () => program.hover(...at));
 }
 
 /** @param {PointerEvent} event */
 function move(event) {
-  if (event.pointerType === "mouse") hover(event);
+  if (event.pointerType === "mouse") hover(cell(event));
   // Where the page itself scrolls, a swipe does not reach the program.
   if (!finger.isDown || (panel && panel.picture !== "full")) return;
   finger.isDragging ||= Math.hypot(event.clientX - finger.x, event.clientY - finger.y) > TAP;
@@ -173,9 +173,10 @@ function listen() {
   });
   canvas.addEventListener("pointerdown", down);
   canvas.addEventListener("pointermove", move);
+  canvas.addEventListener("pointerleave", () => hover([grid.columns, grid.rows]));
   canvas.addEventListener("click", tap);
   canvas.addEventListener("wheel", wheel, { passive: true });
-  addEventListener("hashchange", follow);
+  addEventListener("hashchange", () => history.state?.isMenu || follow());
   addEventListener("dragover", (event) => event.preventDefault());
   addEventListener("drop", (event) => (event.preventDefault(), openFiles(event.dataTransfer?.files ?? [])));
   chooser.addEventListener("change", () => openFiles(chooser.files ?? []).then(() => (chooser.value = "")));
@@ -184,8 +185,10 @@ function listen() {
     const height = this.height * this.scale;
     app.style.height = height < innerHeight - 1 ? `${height}px` : "";
   });
-  new ResizeObserver(() => act("resize", markOverflow)).observe(byId("picture"));
+  // The panel may depend on the width at which the picture was last drawn.
+  new ResizeObserver(() => act("resize", () => (draw(), markOverflow()))).observe(byId("picture"));
   TOUCH.addEventListener("change", () => act("touch", () => program.use_touch(TOUCH.matches)));
   listenToPanel();
+  listenToBack();
   canvas.focus();
 }

@@ -7,7 +7,7 @@
  * @typedef {{ name: string, look: string, mark: string, blocks: Block[], aside: string, note: string, indent: number,
  *   selected: boolean, reads_on: boolean, enabled: boolean }} Item
  * @typedef {{ screen: string, page: string, title: string, position: string, leave: Item | null, more: Item | null,
- *   picture: string, input: string | null, is_input_suggested: boolean, needs_typing: boolean, body: Item[][],
+ *   picture: string, picture_rows: number, input: string | null, is_input_suggested: boolean, needs_typing: boolean, body: Item[][],
  *   notice: Item | null, controls: Item[][], more_below: string, node_colors: [string, string][] }} Panel
  * @typedef {{ left: Item[], middle: Item[], right: Item[], is_before_focus: boolean }} Toolbar
  */
@@ -19,7 +19,7 @@ const cue = byId("cue"), cueLabel = byId("cue-label");
 /** The least height of a text that can spare the cue's strip, in pixels. A lower one only fades. */
 const MIN_HEIGHT_FOR_CUE = 150;
 /** The looks of the texts that answer what the user has just done. */
-const NOTICES = ["hint", "conclusion", "warning", "right", "wrong"];
+const NOTICES = ["outcome", "hint", "conclusion", "warning", "right", "wrong"];
 
 /** The panel on the screen. @type {Panel | null} */
 let panel = null;
@@ -110,6 +110,8 @@ function showPanel(next) {
   panel = next;
   app.classList.toggle("touch", next !== null);
   Object.assign(app.dataset, { screen: next?.screen ?? "", picture: next?.picture ?? "" });
+  app.style.setProperty("--picture-rows", String(next?.picture_rows));
+  queueMicrotask(keepMenuEntry);
   if (!next) return markOverflow();
   /** @param {Item | null} item */
   const optional = (item) => item ? [itemElement(item)] : [];
@@ -121,9 +123,12 @@ function showPanel(next) {
   touchInput.setAttribute("aria-label", next.title);
   if (touchInput.value !== (next.input ?? "")) touchInput.value = next.input ?? "";
   if (next.needs_typing && !before?.needs_typing) touchInput.focus();
-  if (JSON.stringify(next.notice) !== JSON.stringify(before?.notice)) byId("controls").firstElementChild?.scrollTo(0, 0);
+  const hasNewNotice = JSON.stringify(next.notice) !== JSON.stringify(before?.notice);
+  if (hasNewNotice) byId("controls").firstElementChild?.scrollTo(0, 0);
   // The strip decides how far there is to scroll.
   markOverflow();
+  // A notice takes its room from the text.
+  if (hasNewNotice && next.notice) textArea.querySelector(".outcome")?.scrollIntoView({ block: "nearest" });
   scrollToNews(before, next);
   markOverflow();
 }
@@ -138,7 +143,7 @@ function showToolbar(bar) {
 function scrollToNews(before, next) {
   const rows = byId("body").children, known = new Set(before?.body.map((row) => JSON.stringify(row)));
   /** @param {(item: Item) => boolean} isWanted */
-  const findNew = (isWanted) => next.body.findIndex((row) => row.some(isWanted) && !known.has(JSON.stringify(row)));
+  const findNew = (isWanted) => [...next.body.keys()].filter((at) => next.body[at].some(isWanted) && !known.has(JSON.stringify(next.body[at])));
   /** @param {Element | null | undefined} row */
   const reveal = (row) => row?.scrollIntoView({ block: "nearest" });
 
@@ -146,14 +151,23 @@ function scrollToNews(before, next) {
     textArea.scrollTop = byId("main").scrollTop = 0;
     if (next.screen === "home") reveal(byId("body").querySelector(".selected"));
     // In the lab, every step is a new page, and may violate a guarantee.
-    if (next.screen === "lab" && next.picture === before?.picture) reveal(rows[findNew(({ look }) => look === "wrong")]);
+    if (next.screen === "lab" && next.picture === before?.picture) reveal(rows[findNew(({ look }) => look === "wrong")[0]]);
     return;
   }
-  // The notice comes last, so that it wins if there is no room for both.
-  for (const at of [findNew(({ selected }) => selected), findNew(({ look }) => NOTICES.includes(look))]) {
+  // The last notice wins if there is no room for all.
+  for (const at of [...findNew(({ selected }) => selected), ...findNew(({ look }) => NOTICES.includes(look))]) {
     // What follows it, such as the explanation of an answer, should be visible too.
-    if (at >= 0) [rows[at + 3] ?? rows[rows.length - 1], rows[at]].forEach(reveal);
+    [rows[at + 3] ?? rows[rows.length - 1], rows[at]].forEach(reveal);
   }
+}
+
+/** Presses a button. A message stays under the finger. @param {HTMLButtonElement} button */
+function pressButton(button) {
+  const { name } = button, { top } = button.getBoundingClientRect();
+  act(name, () => (give(name), program.press()));
+
+  const message = name.startsWith("message-") && document.getElementsByName(name)[0];
+  if (message) textArea.scrollBy(0, message.getBoundingClientRect().top - top);
 }
 
 /** The element in which the body scrolls. */
@@ -183,7 +197,7 @@ function listenToPanel() {
     if (!button || !button.name) return;
     // The note of a button may change with every press, as that of Deliver does.
     const name = button.name, label = button.hasAttribute("data-reads-on") ? "" : button.querySelector(".content")?.textContent;
-    if (!isStrayPress(event, `${name} ${label}`)) act(name, () => (give(name), program.press()));
+    if (!isStrayPress(event, `${name} ${label}`)) pressButton(button);
   });
   cue.addEventListener("click", (event) => isStrayPress(event, "cue") || scroller().scrollBy(0, scroller().clientHeight * 2 / 3));
   // The dialog has handlers of its own, which must not see a stray press.

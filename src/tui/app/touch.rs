@@ -12,6 +12,7 @@ use crate::tui::lab::context::Context;
 use crate::tui::lab::picture::marks;
 use crate::tui::lab::view;
 use crate::tui::terminal::KeyCode;
+use crate::tui::widgets::hit_map::HitMap;
 use crate::tui::widgets::paint::Painter;
 use crate::tui::widgets::touch::{Item, Look, Panel, PictureSize, capitalized};
 use crate::tui::{home, lesson, practice, tradeoffs};
@@ -115,7 +116,9 @@ fn render_step(state: &mut State, panel: &Panel, buffer: &mut Buffer) {
     painter.clear(area, theme.background);
 
     let (min_columns, min_rows) = MIN_SIZE;
-    if panel.picture != PictureSize::Hidden && area.width >= min_columns && area.height >= min_rows {
+    let has_room =
+        area.width >= min_columns && (area.height >= min_rows || panel.picture == PictureSize::Fitted);
+    if panel.picture != PictureSize::Hidden && has_room {
         if state.screens.lab().is_none()
             && let Some(screen) = state.screens.lesson_mut()
         {
@@ -138,5 +141,5 @@ fn render_step(state: &mut State, panel: &Panel, buffer: &mut Buffer) {
         painter.register_click(area, panel.on_picture_tap.clone());
     }
     painter.assert_no_torn_text();
-    state.hit_map = painter.hit_map;
+    state.hit_map = HitMap { picture_columns: area.width, ..painter.hit_map };
 }

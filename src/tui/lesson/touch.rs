@@ -5,6 +5,7 @@
 //! buttons select a node and act on it.
 
 use super::{CachedLayout, LessonScreen, view};
+use crate::i18n::MessageCatalog;
 use crate::model::Event;
 use crate::teaching::lesson::markup::Block;
 use crate::teaching::lesson::runner::{Page, TaskLayout, TextRows};
@@ -75,6 +76,9 @@ pub fn panel(state: &State, screen: &LessonScreen) -> Panel {
             catalog,
         )]);
     }
+    if panel.button("break").is_none() {
+        panel.controls.extend(named_break_button(state, &items).map(|button| vec![button]));
+    }
     if screen.offers_solution {
         let accept =
             Item::for_binding("solution", binding_of(state, "enter"), "keys.watch-solution", catalog);
@@ -96,13 +100,23 @@ pub fn panel(state: &State, screen: &LessonScreen) -> Panel {
     if screen.shown_milestone().is_some() {
         items.extend(screen.runner.exit_buttons());
     }
-    panel.add(items.into_iter().filter_map(|item| text::from_sheet_item(item, catalog)));
+    add_text(&mut panel, items, screen, catalog);
     panel.add(screen.legend(usize::MAX, state.theme, catalog).map(|legend| Item::text(Look::Dim, legend)));
     if let Some(question) = screen.tradeoff().filter(|_| screen.is_last_page()) {
         let link = Item::choice("tradeoff", question.title.get(catalog.language), [UiCommand::OpenTradeoff]);
         panel.add([Item { aside: catalog.get("tradeoffs.one").into(), ..link }]);
     }
     panel
+}
+
+/// Adds the text of a page. The explanation of the last move has a look of its own, which the host keeps in view.
+fn add_text(panel: &mut Panel, items: Vec<SheetItem>, screen: &LessonScreen, catalog: &MessageCatalog) {
+    let outcome = screen.with_last_move(Vec::new(), catalog).concat();
+    for item in items {
+        let is_outcome = outcome.iter().any(|version| version.blocks == item.blocks);
+        let Some(item) = text::from_sheet_item(item, catalog) else { continue };
+        panel.add([if is_outcome { Item { look: Look::Outcome, ..item } } else { item }]);
+    }
 }
 
 /// How much of the screen the picture gets on a page with these items.
@@ -198,17 +212,18 @@ fn turn_controls(state: &State, screen: &LessonScreen, items: &[SheetItem]) -> V
     // A tap selects an arrow, but some may be out of view, and a screen reader cannot tap them.
     actions.push(Item::button("select", &button_label("↓", catalog), command_of(state, "↓")));
     actions.push(Item::button("phase", &button_label("→", catalog), command_of(state, "→")));
-    if names_key(items, "tab b") {
-        let commands = [
-            UiCommand::OpenLab,
-            UiCommand::LabCommand(LabCommand::Algorithm(AlgorithmCommand::NextLineWithBug)),
-        ];
-        actions.push(Item::button("break", &button_label("tab b", catalog), commands));
-    }
+    actions.extend(named_break_button(state, items));
     actions.push(rewind_button(state));
 
     let nodes = if has_node_actions { node_buttons(screen) } else { Vec::new() };
     [nodes, actions].into_iter().filter(|row| !row.is_empty()).collect()
+}
+
+/// The button that opens the algorithm in the lab, if the text of a page names it.
+fn named_break_button(state: &State, items: &[SheetItem]) -> Option<Item> {
+    let next_line = UiCommand::LabCommand(LabCommand::Algorithm(AlgorithmCommand::NextLineWithBug));
+    let label = button_label("tab b", state.catalog());
+    names_key(items, "tab b").then(|| Item::button("break", &label, [UiCommand::OpenLab, next_line]))
 }
 
 fn rewind_button(state: &State) -> Item {

@@ -10,6 +10,7 @@ use crate::tui::app::State;
 use crate::tui::app::bindings::{binding_of, command_of};
 use crate::tui::widgets::paint::Painter;
 use crate::tui::widgets::touch::{Item, Look, Panel, PictureSize, ScreenKind, text};
+use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 
 /// The question or its feedback, and the buttons that replay, open the lab, and continue.
@@ -30,7 +31,7 @@ pub fn panel(state: &State, practice: &Practice) -> Panel {
         picture: match mistake {
             Some(_) => PictureSize::Half,
             None if practice.is_over() => PictureSize::Hidden,
-            None => PictureSize::Small,
+            None => PictureSize::Fitted,
         },
         ..Panel::default()
     };
@@ -68,15 +69,29 @@ fn add_case(panel: &mut Panel, state: &State, practice: &Practice) {
     let shows_other_case = mistake.is_some_and(|mistake| mistake.other_case().is_some());
     if !practice.is_over() && !shows_other_case {
         let question = practice.current_question();
-        // The picture may be too small for the table, and the answer depends on it.
-        let mut lines = if mistake.is_none() { question.given_state().lines(catalog) } else { Vec::new() };
-        lines.extend(question.message_text().map(|message| catalog.format(&message)));
-        panel.add(lines.into_iter().map(|line| Item::text(Look::Plain, line)));
+        if mistake.is_none() {
+            add_given_state(panel, state, practice);
+        }
+        panel.add(question.message_text().map(|message| Item::text(Look::Plain, catalog.format(&message))));
     }
 
     // The explanation needs the room of the answers that are neither chosen nor right.
     let items = practice.items(catalog).into_iter().filter(|item| item.role != TextRole::OtherOption);
     panel.add(items.filter_map(|item| text::from_sheet_item(item, catalog)));
+}
+
+/// Gives the picture the rows for the tracker and the table. A table that is too wide for it becomes text.
+fn add_given_state(panel: &mut Panel, state: &State, practice: &Practice) {
+    let catalog = state.catalog();
+    let given_state = practice.current_question().given_state();
+    let mut scratch = Buffer::default();
+    let painter = Painter::new(&mut scratch, state.theme, catalog);
+
+    let table_rows = view::table_rows(&painter, practice, state.hit_map.picture_columns);
+    panel.picture_rows = u16::from(given_state.round.is_some()) + table_rows.unwrap_or(0);
+    if table_rows.is_none() {
+        panel.add(given_state.lines(catalog).into_iter().map(|line| Item::text(Look::Plain, line)));
+    }
 }
 
 pub fn draw(painter: &mut Painter<'_>, area: Rect, practice: &Practice) {

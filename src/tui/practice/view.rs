@@ -260,6 +260,13 @@ fn hue_of(cards: &[Card], name: &str) -> u64 {
     cards.iter().find(|card| card.id.name() == name).map_or(0, |card| card.hue)
 }
 
+/// The height of the question's table; `None` if it does not fit this width.
+pub(super) fn table_rows(painter: &Painter<'_>, practice: &Practice, columns: u16) -> Option<u16> {
+    let question = practice.current_question();
+    let learners_node = question.case().map(|case| case.learner_node());
+    Table::fitting(painter, &question.given_state(), learners_node, columns).map(|table| table.height())
+}
+
 /// Only the picture, for hosts that show the text themselves: the animation, or the tracker and the table if they fit.
 pub fn draw_picture(painter: &mut Painter<'_>, area: Rect, practice: &Practice) {
     if let Some(mistake) = practice.mistake() {

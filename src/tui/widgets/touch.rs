@@ -34,6 +34,8 @@ pub struct Panel {
     /// The button that opens the menu of further actions.
     pub more: Option<Item>,
     pub picture: PictureSize,
+    /// The rows of a picture that is [fitted](PictureSize::Fitted).
+    pub picture_rows: u16,
     /// What a tap anywhere on the picture does.
     #[serde(skip)]
     pub on_picture_tap: Option<UiCommand>,
@@ -73,6 +75,8 @@ pub enum ScreenKind {
 pub enum PictureSize {
     #[default]
     Hidden,
+    /// As many rows as its contents need.
+    Fitted,
     Small,
     Half,
     Tall,
@@ -88,6 +92,8 @@ pub enum Look {
     Strong,
     Dim,
     Heading,
+    /// What the user's last move has done.
+    Outcome,
     Conclusion,
     Hint,
     Warning,

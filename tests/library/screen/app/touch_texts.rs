@@ -9,11 +9,13 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 use synod::catalog::PROTOCOLS;
 use synod::i18n::Language;
+use synod::model::NodeId;
 use synod::teaching::lesson::library::library;
 use synod::teaching::lesson::markup::all_action_keys;
+use synod::teaching::lesson::runner::Page;
 use synod::tui::app::{State, update};
 use synod::tui::home::missions;
-use synod::tui::widgets::touch::text::{button_label, lab_button_label};
+use synod::tui::widgets::touch::text::{button_label, is_key, lab_button_label};
 use synod::tui::widgets::touch::{Item, Look, Panel, ScreenKind};
 
 /// The beginnings of the entries that a touch screen never shows.
@@ -150,7 +152,8 @@ fn faults_of(state: &mut State, panel: &Panel, size: (u16, u16)) -> Vec<String> 
     let later = ["enter", "d", "k", "r"].map(|key| button_label(key, state.catalog()));
     for item in panel.items().filter(|_| panel.button("sequence").is_some()) {
         for span in item.blocks.iter().flat_map(|block| &block.spans).filter(|span| span.style.is_key_name) {
-            let is_elsewhere = later.contains(&span.text) || span.text.contains(['›', '–']);
+            let is_card = panel.button("nodes").is_some() && span.text.parse::<NodeId>().is_ok();
+            let is_elsewhere = is_card || later.contains(&span.text) || span.text.contains(['›', '–']);
             if !is_elsewhere && !labels.iter().any(|label| label.starts_with(&span.text)) {
                 faults.push(format!("no button {}, in: {}", span.text, text(item)));
             }
@@ -166,6 +169,77 @@ fn the_explanation_of_the_start_of_a_run_names_buttons() {
         tap(&mut state, &["why"]);
         let start = panel(&state);
         assert_eq!(faults_of(&mut state, &start, PHONE), [""; 0]);
+    }
+}
+
+/// The buttons that the text of a lesson's page names, and that neither it nor its More menu has.
+fn missing_buttons(state: &mut State) -> Vec<String> {
+    let page = panel(state);
+    tap(state, &["more"]);
+    let more = panel(state);
+    tap(state, &["close"]);
+
+    let has = |panel: &Panel, label: &str| {
+        panel.items().any(|item| !item.name.is_empty() && text(item).starts_with(label))
+    };
+    let exists = |label: &str| match label.split_once(" › ") {
+        Some((_, entry)) => has(&more, entry),
+        None => has(&page, label),
+    };
+    let spans = page.items().flat_map(|item| &item.blocks).flat_map(|block| &block.spans);
+    let missing = spans.filter(|span| is_key(span) && !exists(&span.text));
+    missing.map(|span| format!("{}: {}", page.page_id, span.text)).collect()
+}
+
+/// Reads a lesson with the help of its hints and solutions. The texts of a mission name the buttons of its lab.
+fn missing_buttons_in_lesson(id: &str, language: Language) -> Vec<String> {
+    let (mut state, mut missing) = (open(id, language), Vec::new());
+    while let Some(screen) = state.screens.lesson() {
+        let (is_end, is_turn) =
+            (screen.page() == Page::End, screen.awaits_action() || screen.awaits_mission());
+        if !screen.awaits_mission() {
+            missing.extend(missing_buttons(&mut state));
+        }
+        if is_end {
+            break;
+        }
+
+        let page = panel(&state);
+        let ways: &[&str] = if is_turn { &["solution", "hint"] } else { &["next", "option-0"] };
+        tap(&mut state, &[ways.iter().find(|name| page.button(name).is_some()).unwrap()]);
+    }
+    missing
+}
+
+#[test]
+fn the_end_of_a_task_has_the_button_that_it_names() {
+    assert_eq!(
+        missing_buttons_in_lesson("raft-election-restriction/lose-a-write", Language::En.with_touch(true)),
+        [""; 0]
+    );
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn heavy_every_page_of_a_lesson_has_the_buttons_that_it_names() {
+    let cases = library().iter().flat_map(|card| phone_languages().map(move |language| (card, language)));
+    let missing = in_parallel(cases, |(card, language)| missing_buttons_in_lesson(&card.id, language));
+    assert_eq!(BTreeSet::from_iter(missing.concat()), BTreeSet::new());
+}
+
+#[test]
+fn a_practice_case_states_its_table_once() {
+    let is_row_of_n1 = |row: &str| row.trim_start_matches(|ch: char| !ch.is_alphanumeric()).starts_with("n1");
+    for columns in [20, 40, 45, 110] {
+        let mut state = open("practice=raft", Language::En);
+        while panel(&state).button("option-0").is_none() {
+            update::tick(&mut state, Duration::ZERO);
+        }
+        picture(&mut state, (columns, 1));
+        let case = panel(&state);
+        let is_drawn = picture(&mut state, (columns, case.picture_rows)).lines().any(is_row_of_n1);
+        let is_written = case.items().any(|item| text(item).starts_with("n1 · "));
+        assert!(is_drawn != is_written && (is_drawn || columns < 110), "{columns}");
     }
 }
 

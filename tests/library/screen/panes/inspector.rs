@@ -154,7 +154,7 @@ fn a_tap_opens_a_message_or_a_node() {
     let mut state = touch::open("lab=cluster raft nodes=3\nfire n1 election", Language::En);
     for (button, expected) in [
         ("message-1", "If it arrives now: n2 votes for n1"),
-        ("node-1", "votedFor: n1"),
+        ("nodes", "votedFor: n1"),
         ("crash", "commitIndex: gone"),
     ] {
         touch::tap(&mut state, &[button]);
