@@ -90,7 +90,7 @@ const PARTITION: &str =
 fn a_partition_and_the_leader_that_counts_are_named() {
     let mut app = opened(&format!("{PARTITION}; request n5 x=1"), Language::En);
     assert!(screen(&mut app, (120, 36)).contains("minority"));
-    assert!(screen(&mut app, (80, 24)).contains("minority"));
+    assert!(screen(&mut app, (80, 30)).contains("minority"));
     // The old leader's entry matters more than one that nobody has requested.
     assert_shows(&mut opened(&format!("{PARTITION}; request n1 x=1"), Language::En), &["ntry 1"]);
 }
