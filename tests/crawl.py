@@ -26,6 +26,7 @@ from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 
 import crawl_input
+import crawl_phone
 import crawl_storage
 import crawl_tabs
 from browser import LAPTOP, PHONE, browsing, until, wants
@@ -533,7 +534,7 @@ TESTS: list[Callable[[Reader], None]] = [
     home_by_thumb, lab_by_thumb, break_a_rule_by_thumb, tradeoffs_by_thumb, practice_by_thumb, back_button, zoom,
     keyboard, mouse, links, address_limit, missing_features, search, trace, progress,
     first_lesson_by_mouse, mission_by_mouse, mission_hints_by_mouse, mission_hints_by_thumb, labs_by_mouse, comparison, homework,
-    released_lesson_link, bad_lesson_links, lesson_text_stays_text,
+    released_lesson_link, bad_lesson_links, lesson_text_stays_text, *crawl_phone.TESTS,
     *crawl_input.TESTS, *crawl_storage.TESTS, *crawl_tabs.TESTS,
 ]
 
