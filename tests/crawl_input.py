@@ -120,7 +120,7 @@ def cue_covers_no_button(reader: Reader) -> None:
     """Neither a tap just above its words, nor any number of taps on them, answers a question."""
     thumb = Thumb(reader, "#practice=raft")
     question = thumb.now["page"]
-    for size in [SMALL_PHONE, SMALL_PHONE[::-1]]:
+    for size in [(SMALL_PHONE[0], 460), SMALL_PHONE[::-1]]:
         resize(reader, thumb, size)
         reader.browser.run("textArea.scrollTop = 0")
         reader.reads("More below")
