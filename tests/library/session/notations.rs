@@ -40,7 +40,7 @@ fn brackets_around_a_list_make_no_pair() {
             "n1 [1:a, 1:b, -] chosen=[1, 2]; A2: [-, 1:b, -]",
             "n1 1:a,1:b,- chosen=1,2; n2 -,1:b,-",
         ),
-        ("raft", "n1 [1:a, 1:f(x)], n2 (1:a); n3 1:a,2::)", "n1 1:a,1:f(x); n2 1:a; n3 1:a,2::)"),
+        ("raft", "n1 [1:a, 1:f(x)], n2 (1:a); n3 1:a,2:b)", "n1 1:a,1:f(x); n2 1:a; n3 1:a,2:b)"),
         ("paxos format=5", "n1 [4:tea]", "n1 accepted=4:tea]"),
         ("paxos", "n1 (promised=5, accepted=4:tea)", "n1 promised=5 accepted=4:tea"),
     ] {
