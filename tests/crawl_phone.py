@@ -70,6 +70,9 @@ def move_is_explained_in_view(reader: Reader) -> None:
         if index == len(exercises) - 1:
             switch_language(thumb)
         for _ in range(2):
+            # After a kill, the selection stays on the dead node, which can make no move.
+            if not thumb.find("next", "time-out|crash|request"):
+                thumb.tap("node-1")
             before = reader.browser.run(TEXTS)
             thumb.tap("next", "time-out|crash|request")
             news = reader.browser.run("[...byId('body').querySelectorAll('.plain, .outcome')].map((item) => item.innerText)")

@@ -205,13 +205,12 @@ impl Menu {
             return vec![FooterKey::as_bound("enter"), FooterKey::as_bound("1-9"), arrows];
         }
 
-        let watch = FooterKey::new("g", "failure.key-watch");
         let enter = FooterKey::varying("enter", ["failure.key-try", "failure.key-fix", "keys.confirm"]);
         if self.tabs.is_empty() {
-            return vec![watch, enter, arrows];
+            return vec![FooterKey::new("g", "failure.key-watch"), enter, arrows];
         }
         let try_it = FooterKey::new("t", "failure.key-try");
-        vec![enter.or("failure.key-watch"), try_it, arrows, FooterKey::as_bound("tab"), watch]
+        vec![enter.or("failure.key-watch"), try_it, arrows, FooterKey::as_bound("tab")]
     }
 
     /// The catalog key of the title.

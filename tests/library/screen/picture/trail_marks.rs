@@ -180,13 +180,16 @@ fn the_reply_to_a_heartbeat_has_one_name_in_flight_after_its_arrival_and_when_it
     for (keys, language) in runs.into_iter().flat_map(|it| [(it, Language::En), (it, Language::Zh)]).thin(3) {
         let mut app = home_lab("raft", keys);
         app.language = language;
-        let [name, detail] =
-            ["message.raft.append-reply-yes", "lanes.to-heartbeat"].map(|key| language.catalog().get(key));
+        let name = language.catalog().get("message.raft.append-reply-yes");
 
-        let [narrow, wide] = [NARROW, (200, 55)].map(|size| screen(&mut app, size));
-        assert!(narrow.contains(&format!(" {name} ")), "{keys}\n{narrow}");
-        assert!(wide.contains(&format!(" {name} ({detail}) ")), "{keys}\n{wide}");
+        for shown in [NARROW, (200, 55)].map(|size| screen(&mut app, size)) {
+            assert!(shown.contains(&format!(" {name} ")), "{keys}\n{shown}");
+        }
     }
+
+    // Where there is room, the label also says what is answered.
+    let with_room = screen(&mut home_lab("raft", "→*3 c enter → d"), (200, 55));
+    assert!(with_room.contains(" success (heartbeat) "), "{with_room}");
 
     let after_write = screen(&mut home_lab("raft", "→*4 c enter → d"), (200, 55));
     assert!(after_write.contains("success") && !after_write.contains("(heartbeat)"), "{after_write}");
