@@ -14,7 +14,7 @@ use crate::catalog;
 use crate::explain::pseudocode::CheckChangedByBug;
 use crate::i18n::MessageCatalog;
 use crate::model::{Clients, Command, Event, Field, NodeId, NodeSet, Request, RequestStatus, Rule, UiText};
-use crate::protocol::classify::is_rejection;
+use crate::protocol::classify::{is_denied_vote, is_rejection};
 use crate::sim::history::History;
 use crate::sim::{Simulation, Step};
 use narrator::Narrator;
@@ -273,6 +273,16 @@ impl StepDescription {
             .chain(short_forms)
             .map(Sentence::without_remark)
             .collect()
+    }
+
+    /// If the node ignores a denied vote, the sentence that it shares with the denials that came in time.
+    pub(crate) fn outcome_as_late_denial(&self) -> Option<Sentence> {
+        let denial = self.step.message.as_deref().filter(|message| is_denied_vote(*message))?;
+        if self.short_outcome().weight != Weight::Ignored {
+            return None;
+        }
+        let text = UiText::plain("rule.raft.vote-denied.short").with("node", denial.to());
+        Some(Sentence::clause_of(text.with("from", denial.from()), Weight::Ignored))
     }
 
     /// Adds the replies to the lines of the history. A single one joins the last line if that names its command.

@@ -2,8 +2,8 @@
 
 use super::{Entry, Trail};
 use crate::explain::step::{Impact, Rank, Sentence, StepDescriber, StepDescription, Weight};
-use crate::model::{Event, UiText};
-use crate::protocol::classify::{is_denied_vote, is_reply};
+use crate::model::Event;
+use crate::protocol::classify::is_reply;
 use crate::sim::history::History;
 use std::cmp::Reverse;
 
@@ -130,14 +130,7 @@ impl Outcome {
         let is_receiver = step.message.as_deref().is_some_and(|message| !is_reply(message))
             && description.newly_chosen.is_none();
         let mut others = if is_receiver { description.alternative_outcomes() } else { Vec::new() };
-
-        // A denial that comes too late to count is still one of the denials in its row.
-        if let Some(denial) = step.message.as_deref().filter(|message| is_denied_vote(*message))
-            && sentence.weight == Weight::Ignored
-        {
-            let text = UiText::plain("rule.raft.vote-denied.short").with("node", denial.to());
-            others.push(Sentence::clause_of(text.with("from", denial.from()), Weight::Ignored));
-        }
+        others.extend(description.outcome_as_late_denial());
 
         let sentence = if is_drawn && !has_bug { None } else { Some(sentence) };
         Outcome { sentence, others, rank, has_bug, has_violation }

@@ -266,6 +266,7 @@ fn rare_pairs_of_faults_are_told_consistently() {
             "→,space,1 k,k,1 r,space,space,5 k,→",
             "→,→,3 t,space,space,d,→,→,→,→,→",
             "space,space,5 t,space,3 t,→,→,→",
+            "space,3 t,→,→",
         ],
     );
     check("passive", &["→,→,→,k,→,→,→,c,→,→,1 r,→,→,x,c,→,space,space,5 t,→,→"]);
