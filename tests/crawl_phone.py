@@ -71,8 +71,9 @@ def move_is_explained_in_view(reader: Reader) -> None:
             switch_language(thumb)
         for _ in range(2):
             # After a kill, the selection stays on the dead node, which can make no move.
-            if not thumb.find("next", "time-out|crash|request"):
-                thumb.tap("node-1")
+            for node in ["node-1", "node-2"]:
+                if not thumb.find("next", "time-out|crash|request"):
+                    thumb.tap(node)
             before = reader.browser.run(TEXTS)
             thumb.tap("next", "time-out|crash|request")
             news = reader.browser.run("[...byId('body').querySelectorAll('.plain, .outcome')].map((item) => item.innerText)")

@@ -23,7 +23,8 @@ fn press(terminal: &mut Terminal, key: &str) {
 
 fn select_deposit(terminal: &mut Terminal) {
     for _ in 0..10 {
-        if foot(terminal).contains("+20") {
+        // Only n1 sends it.
+        if terminal.text().contains("n1 → ") {
             return;
         }
         press(terminal, DOWN);
@@ -44,10 +45,12 @@ fn play(language: &str, [go_on, choose, answer, deliver, end]: [&str; 5]) {
         let foot = foot(&terminal);
         keys += 1;
         assert!(keys < 60, "it never ends:\n{}", terminal.text());
-        if [answer, go_on].into_iter().any(|word| foot.contains(word)) {
+        if foot.contains(go_on) {
             press(&mut terminal, " ");
-        } else if foot.contains(choose) && !foot.contains(deliver) {
+        } else if foot.contains(answer) && foot.contains(choose) {
             press(&mut terminal, "3");
+            terminal.rest();
+            press(&mut terminal, " ");
         } else if foot.contains(deliver) {
             // The deposit is delivered everywhere first, although it comes after three others.
             for _ in 0..2 {
