@@ -48,7 +48,8 @@ fn play(language: &str, [go_on, choose, answer, deliver, end]: [&str; 5]) {
         if foot.contains(go_on) {
             press(&mut terminal, " ");
         } else if foot.contains(answer) && foot.contains(choose) {
-            press(&mut terminal, "3");
+            // The choice is only highlighted, so the text stays the same.
+            terminal.press("3");
             terminal.rest();
             press(&mut terminal, " ");
         } else if foot.contains(deliver) {
