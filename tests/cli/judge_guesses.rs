@@ -47,7 +47,8 @@ pub fn faulty_run(mistake: &str) -> Vec<Value> {
         }
         has_acted.then(|| parsed(run.lines.iter().map(String::as_str)))
     });
-    runs.take(20).find(|lines| status(text_of(lines)) == FAILS).expect(mistake)
+    // Before a mistake does harm, a missing line may explain it too, so few runs may be convicted.
+    runs.take(300).find(|lines| status(text_of(lines)) == FAILS).expect(mistake)
 }
 
 /// Runs, each with its true status. The exported ones have snapshots and options.
@@ -95,6 +96,10 @@ fn renaming_a_field_gives_no_wrong_verdict() {
             names.insert(name.to_string());
             Some(name.into())
         });
+
+        // The keys of a map by node are no fields.
+        let nodes = lines[0]["nodes"].as_array().unwrap();
+        names.retain(|name| !nodes.iter().any(|node| node == name));
 
         let mut rng = Rng(seed);
         for name in names.iter().thin(4) {
