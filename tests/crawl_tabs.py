@@ -5,9 +5,7 @@ from __future__ import annotations
 import json
 import random
 import re
-import tomllib
 from collections.abc import Callable
-from typing import Any
 from urllib.parse import unquote_plus
 
 from browser import LAPTOP, until
@@ -218,12 +216,14 @@ def type_all(reader: Reader, commands: str) -> None:
         reader.browser.press(":", *command, ENTER)
 
 
-def records(progress: str) -> dict[str, Any]:
-    return dict(tomllib.loads(progress)["lessons"])
+def records(progress: str) -> set[str]:
+    """Each value of a lesson as `path = value`, such as `quorum.finished = true`. Python 3.9 cannot read TOML."""
+    tables = re.findall(r"^\[lessons\.(.+)\]\n((?:\w.*\n)*)", progress, re.MULTILINE)
+    return {f"{table}.{line}" for table, lines in tables for line in lines.splitlines()}
 
 
-def stored_record(reader: Reader, lesson: str) -> dict[str, Any]:
-    return dict(records(stored(reader)[PROGRESS])[lesson])
+def stored_records(reader: Reader) -> set[str]:
+    return records(stored(reader)[PROGRESS])
 
 
 def import_progress(reader: Reader, progress: str) -> None:
@@ -247,7 +247,7 @@ def endings_of_two_profiles(reader: Reader) -> None:
     reader.open(f"#{MID_WRITE}/lab", LAPTOP)
     type_all(reader, SURVIVES)
     import_progress(reader, other)
-    assert stored_record(reader, "raft-figure-8").get("solved-mid-write"), "the endings make no win"
+    assert "raft-figure-8.solved-mid-write = true" in stored_records(reader), "the endings make no win"
     go_to(reader, f"{MID_WRITE}/lab")
     reader.hears("Solved!")
 
@@ -264,13 +264,13 @@ def endings_of_two_tabs(reader: Reader) -> None:
 
         reader.browser.run(MAKE_ROOM)
         until(lambda: not banner(reader), "the tabs do not save when there is room")
-    assert stored_record(reader, "raft-figure-8").get("solved-mid-write"), "the endings make no win"
+    assert "raft-figure-8.solved-mid-write = true" in stored_records(reader), "the endings make no win"
 
 
 def import_beside_an_open_mission(reader: Reader) -> None:
     """The tab still saves its goals after another has imported a profile that has completed the mission."""
     completed = other_profile(reader, BOTH_SIDES, f"{TWO_GOALS}; {LAST_GOALS}", ESCAPE + "  ")
-    assert records(completed)["raft-commit"]["mission-both-sides"]["play"] == 1, completed
+    assert "raft-commit.mission-both-sides.play = 1" in records(completed), completed
     reader.open(f"#{BOTH_SIDES}/lab", LAPTOP)
     with second_tab(reader) as switch_to:
         import_progress(reader, completed)
@@ -278,7 +278,7 @@ def import_beside_an_open_mission(reader: Reader) -> None:
         type_all(reader, TWO_GOALS)
     reader.open(f"#{BOTH_SIDES}/lab", LAPTOP)
     assert "n1 appends x=1" in reader.heard(), reader.heard()
-    assert stored_record(reader, "raft-commit")["solved-both-sides"]
+    assert "raft-commit.solved-both-sides = true" in stored_records(reader)
 
 
 def answers_without_room(reader: Reader) -> None:
@@ -292,8 +292,8 @@ def answers_without_room(reader: Reader) -> None:
     reader.reload()
     reader.hears("Lesson complete")
     reader.click("[Home]")
-    record = records(export(reader))["one-server"]
-    assert record["finished"] and "good-year" in record.get("answers", {}), record
+    exported = records(export(reader))
+    assert {"one-server.finished = true", "one-server.answers.good-year.right = false"} <= exported, exported
 
 
 def first_answer_without_room(reader: Reader) -> None:
@@ -312,8 +312,8 @@ def first_answer_without_room(reader: Reader) -> None:
         # Without the padding, there is room for both.
         reader.browser.run(f"localStorage['{PROGRESS}'] = {json.dumps(text)}")
         until(lambda: "guess" in stored(reader)[PROGRESS], "the first tab does not save")
-    answer = stored_record(reader, "one-server")["answers"]["good-year"]
-    assert not answer["right"] and answer["corrected"], answer
+    answer = {f"one-server.answers.good-year.{value}" for value in ["right = false", "corrected = true"]}
+    assert answer <= stored_records(reader), stored_records(reader)
 
 
 def known_after_a_mission(reader: Reader) -> None:
@@ -368,16 +368,14 @@ def stored_by_0_18(reader: Reader) -> None:
     reader.reload()
     assert reader.browser.run("({ ...localStorage })") == old
 
-    expected = records(old[PROGRESS])
-    expected["raft-figure-8"]["endings-mid-write"] = [[1, 2]]
-    assert records(export(reader)) == expected
+    assert records(export(reader)) == records(old[PROGRESS]) | {"raft-figure-8.endings-mid-write = [[1, 2]]"}
     resumes(reader, "seed=7 ")
     for mission, goal in [(BOTH_SIDES, "Goal 3/4"), (MID_WRITE, "one ending"), ("paxos-four-messages/one-down", "synod played a move")]:
         go_to(reader, f"{mission}/lab")
         reader.hears(goal)
 
     import_progress(reader, (fixture / "laptop.toml").read_text(encoding="utf-8"))
-    assert stored_record(reader, "raft-figure-8")["solved-mid-write"]
+    assert "raft-figure-8.solved-mid-write = true" in stored_records(reader)
 
 
 TESTS: list[Callable[[Reader], None]] = [
