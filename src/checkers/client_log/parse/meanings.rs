@@ -34,9 +34,17 @@ impl StatusUses {
         used.has_reason |= has_reason && decided.is_some();
     }
 
-    pub(super) fn unrecognized_in_reads(&self) -> Vec<&Status> {
+    pub(super) fn unrecognized_in_reads(&self) -> Vec<Status> {
         let of_reads = self.0.iter().filter(|(_, used)| used.kinds.contains(&OperationKind::Read));
-        of_reads.map(|(status, _)| status).filter(|status| status.outcome == Outcome::Unrecognized).collect()
+        of_reads
+            .map(|(status, _)| status)
+            .filter(|status| status.outcome == Outcome::Unrecognized)
+            .cloned()
+            .collect()
+    }
+
+    pub(super) fn forget(&mut self, status: &Status) {
+        self.0.remove(status);
     }
 
     /// Notes the counts and the other meanings.
