@@ -55,6 +55,8 @@ pub(crate) struct StepDescription {
     pub newly_chosen: Option<NewlyChosenValue>,
     /// The commands that were acknowledged to clients, unless an action already says so.
     pub acknowledged_commands: Vec<Command>,
+    /// The name of the violation, if a read has returned a value that no order of the requests explains.
+    pub wrong_read: Option<UiText>,
     /// Whether an action already names all messages that were sent, and their receivers.
     names_sent_messages: bool,
 }
@@ -77,6 +79,7 @@ impl StepDescription {
         event::explain_heal(&mut description, context);
         event::explain_loss(&mut description, context);
         description.omit_replies_to_gone_clients(context.cluster_after.clients());
+        description.wrong_read = wrong_read(context.step, context.cluster_after.clients());
         description
     }
 
@@ -103,6 +106,7 @@ impl StepDescription {
             acceptor_count: None,
             newly_chosen: None,
             acknowledged_commands: step.acknowledged.iter().map(|(command, _)| command.clone()).collect(),
+            wrong_read: None,
             names_sent_messages: false,
         };
         let Some((before, after)) = &step.before_and_after else { return description };
@@ -150,6 +154,11 @@ impl StepDescription {
                 }
             };
         }
+    }
+
+    /// The names of the guarantees that the step violates, and of linearizability if a read violates that.
+    pub fn violated_names(&self) -> Vec<UiText> {
+        self.step.violations.iter().map(event::guarantee_name_key).chain(self.wrong_read.clone()).collect()
     }
 
     /// The actions that are worth a clause of their own.
@@ -461,4 +470,19 @@ fn nodes_where(nodes: NodeSet, test: impl Fn(NodeId) -> bool) -> NodeSet {
 /// Whether the step has also applied another rule whose wording makes this rule's redundant.
 fn is_redundant(rule: &Rule, step: &Step) -> bool {
     rule.redundant_beside.iter().any(|other| step.reasons.iter().any(|reason| reason.rule.name == other.name))
+}
+
+/// Names the violation, if a step has answered a read with a value that is not linearizable.
+fn wrong_read(step: &Step, clients: &Clients) -> Option<UiText> {
+    clients.violation?;
+    let mut recent = clients.newest_first().take(RECENT_REQUESTS).map(|(_, request)| request);
+    let is_answered_now =
+        |request: &Request| request.reply().is_some_and(|reply| reply.received_at.step == step.number);
+    let read = recent.find(|request| is_answered_now(request) && !request.passed_check)?;
+
+    // A read also fails its check if that runs out of its budget.
+    match read.is_stale_read {
+        true => Some("sequence.stale-read".into()),
+        false => (!clients.is_inconclusive).then(|| "sequence.linearizability".into()),
+    }
 }

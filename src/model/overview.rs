@@ -135,6 +135,28 @@ pub struct Overview {
     pub table: NodeTable,
 }
 
+impl Overview {
+    /// Removes the counts, and what only an observer knows, because they would answer a question about this state.
+    pub(crate) fn hide_verdicts(&mut self) {
+        self.rounds.retain(|round| !matches!(round.state, RoundState::Stuck(_)));
+        for round in &mut self.rounds {
+            round.reply_boxes = None;
+            let count = round.quorum_progress.take();
+
+            // Until a node knows that a value is chosen, saying so would give away an answer. The round goes back by one
+            // phase, and the next phase gets a neutral name.
+            let has_no_informed_node =
+                count.is_some_and(|count| count.quorums.iter().all(|part| part.agreed == 0));
+            if round.kind == RoundKind::Decision && has_no_informed_node {
+                round.current_phase = round.current_phase.saturating_sub(1);
+                round.phases[round.current_phase + 1] = "tracker.decide".into();
+            }
+        }
+        self.table.grid.observations.clear();
+        self.table.grid.hide_totals();
+    }
+}
+
 /// One run through a protocol's phases: an election, a ballot, the replication of an entry or a transaction.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct TrackedRound {

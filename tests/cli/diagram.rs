@@ -127,6 +127,22 @@ fn idle_heartbeats_are_folded_but_a_log_repair_is_not() {
 }
 
 #[test]
+fn a_stale_read_is_drawn_and_named_as_a_violation() {
+    let script = |node| {
+        format!(
+            "cluster raft nodes=3\ntimeout n1\nsettle\nisolate n1\ntimeout n2\nsettle\nwrite n2 seat=Bob\nsettle\n\
+             read {node} seat leader"
+        )
+    };
+    for (options, mark) in [(&[][..], "stale read"), (&["--phases"], "violation")] {
+        for format in FORMATS {
+            let draw = |node| diagram(&script(node), &[options, &["--format", format]].concat());
+            assert!(draw("n1").contains(mark) && !draw("n2").contains(mark), "{}", draw("n1"));
+        }
+    }
+}
+
+#[test]
 fn a_violation_and_its_bug_are_named() {
     let script = ADOPTS
         .replace("nodes=3", "nodes=3 break=own-value")

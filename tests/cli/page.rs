@@ -221,6 +221,16 @@ fn picture(page: &str, slide: &str) -> String {
 }
 
 #[test]
+fn no_slide_gives_the_answer_before_or_during_a_pause() {
+    let script = "cluster raft nodes=3\ntimeout n1\nsettle\nisolate n1\nwrite n1 seat=Alice\ntimeout n2\nsettle\n\
+                  write n2 seat=Bob\nsettle\n# Can it still commit?\nshow logs\n# No.\n";
+    let (page, slides) = slides_of(script);
+    let answers = slides.iter().map(|slide| (picture(&page, slide) + slide).contains("never"));
+    assert!(answers.eq(slides.iter().map(|slide| slide.contains("No."))), "{slides:#?}");
+    assert!(slides[slides.len() - 2].contains("Can it still commit?"));
+}
+
+#[test]
 fn a_slide_shows_the_promises_and_keeps_its_caption_until_the_next() {
     let (page, slides) =
         slides_of("cluster paxos\n# One.\npropose n1 tea\ndeliver n1>n2 prepare\n# Two.\nkill n1\n");

@@ -35,6 +35,7 @@ pub fn draw(
     let history = lab.run.session().history();
     let everything = Visibility::all(lab.run.facts().profile, lab.run.facts().config.nodes);
     let parts = ShownParts::new(Visibility { node_names: lab.run.facts().names.clone(), ..everything });
+    let parts = ShownParts { hides_verdicts: lab.run.hides_verdicts(), ..parts };
     let (still, states) = parts.animate(history, (history.cursor(), history.cursor()), &|_| usize::MAX);
 
     let mut pictures = BTreeMap::new();

@@ -223,12 +223,29 @@ impl Deck<'_> {
         if !remarks.is_empty() {
             self.caption.clone_from(&remarks);
             slide::refresh(&mut self.lab, 0);
-            self.add(Slide { remarks, ..Slide::default() });
+            self.pause(remarks);
         }
         if let Some(slide) = self.slides.last_mut() {
             slide.views.push(View { line, printed });
         }
         Ok(())
+    }
+
+    /// Adds the slide of a question, without verdicts. The slides that have led to the same state lose theirs too.
+    fn pause(&mut self, remarks: Vec<String>) {
+        let origin = self.lab.run.step_id();
+        self.lab.run.pause_at([origin.0].into_iter());
+        self.add(Slide { remarks, ..Slide::default() });
+
+        let Some((pause, earlier)) = self.slides.split_last_mut() else { return };
+        for slide in earlier.iter_mut().rev().take_while(|slide| slide.origin == origin) {
+            slide.pictures.clone_from(&pause.pictures);
+            slide.explanation = None;
+            slide.steps.clear();
+        }
+        // A later slide of this state has the answer.
+        self.lab.run.phases.pauses.clear();
+        slide::refresh(&mut self.lab, 0);
     }
 
     /// Goes back over the steps that have no slide yet, and adds one for each of their phases.

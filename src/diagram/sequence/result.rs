@@ -4,7 +4,6 @@
 //! joins them, and adds whether the step has chosen a value or violated a guarantee.
 
 use super::outline::StepRange;
-use crate::explain::step::event;
 use crate::explain::step::{Sentence, SentenceLength, StepDescription, Weight};
 use crate::i18n::MessageCatalog;
 use crate::model::overview::Tone;
@@ -37,11 +36,9 @@ pub(crate) fn step_result_text(
     }
 
     // Violations come first, because a narrow column loses the end of the text.
-    let violations = &description.step.violations;
-    if !violations.is_empty() {
-        let names = Datum::List(
-            violations.iter().map(|violation| event::guarantee_name_key(violation).into()).collect(),
-        );
+    let names = description.violated_names();
+    if !names.is_empty() {
+        let names = Datum::List(names.into_iter().map(Datum::from).collect());
         let violated = UiText::plain("sequence.violated").with("names", names);
         text = catalog.format(&violated.with("text", text));
     }
@@ -50,7 +47,7 @@ pub(crate) fn step_result_text(
 
 /// Whether a step is good or bad news.
 pub(super) fn tone(description: &StepDescription) -> Tone {
-    if !description.step.violations.is_empty() || description.main_statement().weight == Weight::Bug {
+    if !description.violated_names().is_empty() || description.main_statement().weight == Weight::Bug {
         Tone::Bad
     } else if description.newly_chosen.is_some() || !description.step.acknowledged.is_empty() {
         Tone::Good

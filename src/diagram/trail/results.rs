@@ -113,7 +113,7 @@ impl Outcome {
     fn of(description: &StepDescription) -> Outcome {
         let step = &description.step;
         let has_bug = description.actions.iter().any(|action| action.is_caused_by_bug);
-        let has_violation = !step.violations.is_empty();
+        let has_violation = !description.violated_names().is_empty();
 
         let sentence = description.short_outcome();
         let is_drawn = match step.event {

@@ -1,5 +1,7 @@
 //! The comments of a script as captions. Each lasts from the command below it until the next comment.
 //!
+//! A comment above `show` makes a *pause* for a question, in which the lab hides what would answer it.
+//!
 //! A script that goes back makes several branches. `→` follows them in the order of the script.
 
 use super::LabRun;
@@ -7,8 +9,11 @@ use crate::model::{Diagnostic, UiText};
 use crate::session::{CommandError, Session};
 use crate::sim::history::MomentId;
 use crate::sim::parse;
+use crate::sim::script::ScriptCommand;
 use crate::teaching::lesson::from_script;
 use crate::util::text::{escape_controls, join};
+use serde::{Deserialize, Serialize};
+use std::ops::Not;
 use std::sync::Arc;
 
 /// Begins a comment at the end of an address that holds a [`Passage`]. An ordinary comment would also caption the steps
@@ -23,20 +28,31 @@ struct Passage {
     from: MomentId,
     first: MomentId,
     last: MomentId,
+    is_pause: bool,
 }
+
+/// A [`Passage`] in an address. Releases up to 0.18 did not mark pauses.
+#[derive(Serialize, Deserialize)]
+struct StoredPassage(
+    MomentId,
+    MomentId,
+    MomentId,
+    String,
+    #[serde(default, skip_serializing_if = "Not::not")] bool,
+);
 
 impl Passage {
     fn to_comment(&self) -> String {
-        format!("{STORED_PASSAGE}{}\n", serde_json::json!([self.from, self.first, self.last, self.text]))
+        let stored = StoredPassage(self.from, self.first, self.last, self.text.clone(), self.is_pause);
+        format!("{STORED_PASSAGE}{}\n", serde_json::json!(stored))
     }
 
     /// Reads a stored passage, if it lies within a run of this many steps.
     fn from_comment(comment: &str, steps: usize) -> Option<Passage> {
         let json = comment.strip_prefix(STORED_PASSAGE)?;
-        let (from, first, last, text): (MomentId, MomentId, MomentId, String) =
-            serde_json::from_str(json).ok()?;
+        let StoredPassage(from, first, last, text, is_pause) = serde_json::from_str(json).ok()?;
         let text = join(text.lines().map(escape_controls), "\n");
-        (from <= last && last <= steps).then_some(Passage { text, from, first, last })
+        (from <= last && last <= steps).then_some(Passage { text, from, first, last, is_pause })
     }
 
     /// The part that lies on a path, with the numbers that its steps have in a run without other branches.
@@ -51,6 +67,7 @@ impl Passage {
             from,
             first: from + 1,
             last: step_at(self.last),
+            is_pause: self.is_pause,
         })
     }
 
@@ -128,10 +145,11 @@ impl Captions {
         self.steps = history.len();
         let text = self.text.clone();
         if let Some(step) = history.moment(first) {
-            self.add(Passage { text, from: step.parent, first, last: history.len() });
+            self.add(Passage { text, from: step.parent, first, last: history.len(), is_pause: false });
         } else if has_new_caption {
             let here = history.cursor();
-            self.passages.push(Passage { text, from: here, first: here + 1, last: here });
+            let is_pause = matches!(session.parse(line), Ok(Some(ScriptCommand::Show(_))));
+            self.passages.push(Passage { text, from: here, first: here + 1, last: here, is_pause });
         }
 
         // The comment above `cluster` is about the whole run, and is shown only at its start.
@@ -144,13 +162,14 @@ impl Captions {
     fn conclude(&mut self, end: MomentId) {
         if !self.text.is_empty() {
             let text = paragraphs(&self.comments).join("\n");
-            self.passages.push(Passage { text, from: end, first: end + 1, last: end });
+            self.passages.push(Passage { text, from: end, first: end + 1, last: end, is_pause: false });
         }
     }
 
     fn add(&mut self, passage: Passage) {
         // A caption that has waited for its first step would otherwise appear a step early.
-        self.passages.pop_if(|last| !last.has_steps() && last.from > 0 && last.text == passage.text);
+        self.passages
+            .pop_if(|last| !last.has_steps() && !last.is_pause && last.from > 0 && last.text == passage.text);
         match self.passages.last_mut() {
             Some(last) if last.has_steps() && last.text == passage.text && last.last == passage.from => {
                 last.last = passage.last;
@@ -194,9 +213,24 @@ impl LabRun {
         captions.conclude(self.cache.moment);
         let has_text = captions.passages.iter().any(|passage| !passage.text.is_empty());
         if has_text {
+            let pauses = captions.passages.iter().filter(|passage| passage.is_pause);
+            self.pause_at(pauses.map(|passage| passage.last));
             self.phases.captions = Some(Arc::new(captions));
         }
         has_text
+    }
+
+    /// Hides the verdicts at these moments.
+    pub(crate) fn pause_at(&mut self, moments: impl Iterator<Item = MomentId>) {
+        self.phases.pauses.extend(moments);
+        if self.hides_verdicts() {
+            self.update_overview();
+        }
+    }
+
+    /// Whether a script pauses here for a question.
+    pub(crate) fn hides_verdicts(&self) -> bool {
+        self.phases.pauses.contains(&self.cache.moment)
     }
 
     /// Whether the current run comes from a script or a trace.

@@ -66,7 +66,7 @@ impl LabRun {
 
     /// The one violation that the screen names: that of the demo's guarantee, or else the latest.
     pub(crate) fn shown_violation(&self) -> Option<&Violation> {
-        let violations = &self.facts.safety.violations;
+        let violations = if self.hides_verdicts() { &[][..] } else { &self.facts.safety.violations };
         let guarantee = self.bug_demo().and_then(|demo| demo.subject.violated_guarantee);
         violations.iter().find(|violation| Some(violation.guarantee) == guarantee).or(violations.last())
     }

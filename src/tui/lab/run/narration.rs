@@ -101,7 +101,7 @@ impl KeyNarration {
 impl LabRun {
     /// The words about the last key.
     pub(crate) fn shown_explanation(&self) -> Option<&Explanation> {
-        self.cache.narration.told.as_ref().map(|told| &told.explanation)
+        self.cache.narration.told.as_ref().filter(|_| !self.hides_verdicts()).map(|told| &told.explanation)
     }
 
     /// Keeps those words to what the page of a task has introduced.

@@ -34,6 +34,8 @@ pub struct Phases {
     pub played: BTreeMap<MomentId, PlayedPhase>,
     pub situation: Option<OpenSituation>,
     pub(crate) captions: Option<Arc<Captions>>,
+    /// The moments at which a script pauses for a question.
+    pub(crate) pauses: Vec<MomentId>,
     /// The moment at which `→` last found that waiting would change nothing.
     pub(crate) idle_at: Option<MomentId>,
 }

@@ -28,6 +28,9 @@ pub(super) fn demo_title(cx: PaneContext<'_>) -> Option<(String, Style)> {
 
 /// Whether the guarantees hold, or the name of the first violated one.
 pub fn guarantee_status(cx: PaneContext<'_>, wording: Wording) -> String {
+    if cx.run.hides_verdicts() {
+        return String::new();
+    }
     let catalog = cx.catalog;
     let glyphs = cx.theme.glyphs;
     let violations = match cx.run.shown_violation() {

@@ -120,3 +120,25 @@ fn the_palette_leads_to_the_start_of_an_opened_script_that_has_no_comments() {
     press(&mut app, "c enter f enter");
     assert!(lab(&app).run.facts().step == 0 && app.screens.overlay().is_none());
 }
+
+#[test]
+fn a_pause_for_a_question_hides_the_verdicts_also_after_a_reload() {
+    let script = "cluster raft nodes=3\ntimeout n1\nsettle\nisolate n1\nwrite n1 seat=Alice\ntimeout n2\nsettle\n\
+                  write n2 seat=Bob\nsettle\n# Can it still commit?\n";
+    let mut unpaused = open(&format!("{script}expect n1.up"));
+    assert!(screen_prose(&mut unpaused, (120, 36)).contains("can never commit"));
+
+    let mut app = open(&format!("{script}show logs"));
+    let folder = tempfile::tempdir().unwrap();
+    let mut reloaded = App(home(&folder));
+    SavedTabState::of(&app, true).restore(&mut reloaded);
+    for app in [&mut app, &mut reloaded] {
+        let seen = screen_prose(app, (120, 36));
+        assert!(
+            seen.contains("Can it still commit?") && !seen.contains("never") && !seen.contains('✗'),
+            "{seen}"
+        );
+        press(app, "space");
+        assert!(screen_prose(app, (120, 36)).contains("can never commit"));
+    }
+}
