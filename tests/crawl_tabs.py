@@ -115,6 +115,24 @@ def reload_in_a_lessons_mission(reader: Reader) -> None:
         reader.hears("already solved this mission")
 
 
+def reload_in_the_cases_of_a_lesson(reader: Reader) -> None:
+    """The answers stay, the next case follows, and the last one leads to the next lesson."""
+    reader.open("#paxos-duel", LAPTOP)
+    finish(reader)
+    reader.browser.press(" ")
+    reader.hears("1 of 3")
+    reader.browser.press("1")
+    reader.hears("Correct.")
+    reader.reload()
+    for number, answer in [(2, "2"), (3, "4")]:
+        reader.hears(f"{number} of 3")
+        reader.browser.press(answer)
+        reader.hears("Correct.")
+        reader.click("[next question]" if number == 2 else "[continue]")
+    reader.has_address("^paxos-multi$")
+    assert "asked = 3" in stored(reader)[PROGRESS]
+
+
 def reload_in_a_finished_lesson(reader: Reader) -> None:
     """On its last page, in an exercise when it is taken again, and after going back to that exercise."""
     reader.open("#one-server", LAPTOP)
@@ -382,5 +400,5 @@ TESTS: list[Callable[[Reader], None]] = [
     reload_in_a_long_run, reload_while_playing, reload_in_a_lessons_mission, reload_in_a_finished_lesson, reload_in_a_large_lesson,
     runs_before_a_new_one, stored_by_0_17, endings_of_two_profiles, endings_of_two_tabs, import_beside_an_open_mission,
     answers_without_room, first_answer_without_room, known_after_a_mission, address_of_a_lessons_mission, json_that_is_no_progress,
-    stored_by_0_18,
+    stored_by_0_18, reload_in_the_cases_of_a_lesson,
 ]

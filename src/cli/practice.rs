@@ -97,8 +97,7 @@ pub fn practice(
     } else if arguments.saboteur {
         practice::update::open_sabotage(&mut state);
     } else {
-        let is_placement_test = false;
-        practice::update::open(&mut state, rules, is_placement_test);
+        practice::update::open_round(&mut state, rules);
     }
     lab::run(state, global)
 }

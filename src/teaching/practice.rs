@@ -58,7 +58,9 @@ pub(crate) use questions::ALL_PROTOCOLS;
 pub use questions::cluster::ClusterQuestion;
 pub use questions::{PracticeRule, all_rules, one_node_rule, one_node_rules};
 pub(crate) use random_walk::{ObservedStep, walk, walk_session};
-pub use round::{AskedCase, PracticeRound, QUESTIONS_PER_ROUND};
+#[cfg(feature = "screen")]
+pub(crate) use round::RoundKind;
+pub use round::{AskedCase, LessonCases, PracticeRound, QUESTIONS_PER_ROUND};
 #[cfg(feature = "screen")]
 pub(crate) use sabotage::{SABOTAGE_CASES, Sabotage};
 

@@ -10,8 +10,8 @@ use crate::model::{DiagramPosition, Facts, NodeId, UiText};
 use crate::teaching::lesson::course::NextInCourse;
 use crate::teaching::lesson::library::LessonCard;
 use crate::teaching::practice::{
-    Consequence, ExampleRun, NightShift, PracticeCase, PracticeRound, PracticeRule, Question, Sabotage,
-    WrongAnswerOutcome,
+    Consequence, ExampleRun, LessonCases, NightShift, PracticeCase, PracticeRound, PracticeRule, Question,
+    RoundKind, Sabotage, WrongAnswerOutcome,
 };
 use crate::teaching::progress::status::lesson_of_rule;
 use crate::tui::widgets::playback::Playback;
@@ -29,8 +29,8 @@ pub mod view;
 #[derive(Debug)]
 pub struct Practice {
     pub mode: PracticeMode,
-    /// Whether this is the test of what the learner already knows.
-    pub is_placement_test: bool,
+    /// The lesson that explains every wrong answer, if that is not the lesson of its rule.
+    pub(crate) lesson_to_review: Option<&'static LessonCard>,
     /// Where to start the course, once the test is over.
     pub(crate) recommended_start: Option<NextInCourse>,
     /// The index of the selected answer.
@@ -123,10 +123,10 @@ impl MistakeSource {
 }
 
 impl Practice {
-    pub fn new(mode: PracticeMode, is_placement_test: bool) -> Practice {
+    pub fn new(mode: PracticeMode) -> Practice {
         Practice {
             mode,
-            is_placement_test,
+            lesson_to_review: None,
             recommended_start: None,
             selected_answer: None,
             phase: Phase::Asking,
@@ -156,9 +156,19 @@ impl Practice {
         if let PracticeMode::Round(round) = &self.mode { Some(round) } else { None }
     }
 
-    /// Whether it is a round about these rules.
+    /// Whether it is an ordinary round about these rules.
     pub fn is_about(&self, rules: &[PracticeRule]) -> bool {
-        self.round().is_some_and(|round| round.rules() == rules)
+        self.round().is_some_and(|round| round.kind() == RoundKind::Ordinary && round.rules() == rules)
+    }
+
+    /// Whether this is the test of what the learner already knows.
+    pub fn is_placement_test(&self) -> bool {
+        self.round().is_some_and(|round| round.kind() == RoundKind::PlacementTest)
+    }
+
+    /// The cases that follow a lesson, if the round consists of those.
+    pub(crate) fn lesson_cases(&self) -> Option<&'static LessonCases> {
+        if let RoundKind::AfterLesson { cases, .. } = self.round()?.kind() { Some(cases) } else { None }
     }
 
     pub fn is_asking(&self) -> bool {
@@ -203,7 +213,7 @@ impl Practice {
 
     /// The lesson that teaches the rule of a wrong answer.
     pub(crate) fn related_lesson(&self) -> Option<&'static LessonCard> {
-        self.missed_rule().and_then(lesson_of_rule)
+        self.missed_rule().and_then(|rule| self.lesson_to_review.or(lesson_of_rule(rule)))
     }
 
     /// The mistake that is shown, if any.

@@ -266,7 +266,7 @@ fn two_practice_rounds_at_once_store_every_answer() {
         let settings = Settings::read(Some(folder.path().into()));
         let mut state =
             State::new(Theme::new(ThemeName::Dark, ColorDepth::True, false), Language::En, settings);
-        practice::update::open(&mut state, Vec::new(), false);
+        practice::update::open_round(&mut state, Vec::new());
         while state.screens.practice().unwrap().is_finding_case() {
             update::tick(&mut state, std::time::Duration::ZERO);
         }

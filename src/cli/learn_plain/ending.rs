@@ -37,6 +37,8 @@ impl PlainLesson {
     fn continue_with(&mut self, next: NextInCourse) -> Result<(), Failure> {
         match next {
             NextInCourse::Lesson(card) => self.print_link(card),
+            // Practice needs a screen.
+            NextInCourse::Cases(_) => {}
             NextInCourse::PartScore(part) => {
                 if self.end_part(part)? == Flow::NextPage {
                     self.continue_with(self.store.progress().course().after_part(part))?;

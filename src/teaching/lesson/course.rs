@@ -3,6 +3,8 @@
 
 use super::cards::{LessonCard, card, library};
 use crate::i18n::MessageCatalog;
+use crate::model::UiText;
+use crate::teaching::practice::LessonCases;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
@@ -10,6 +12,9 @@ use std::sync::OnceLock;
 pub(crate) mod pages;
 
 const FILE: &str = include_str!("../../../assets/curriculum/course.toml");
+
+/// The time to read a case of practice, to answer it and to read why.
+const SECONDS_PER_CASE: u64 = 35;
 
 #[derive(Deserialize)]
 struct CourseFile {
@@ -24,6 +29,8 @@ struct CourseFile {
     /// For a lesson, the name of the featured bug that breaks its rule.
     #[serde(rename = "bug")]
     bugs: BTreeMap<String, String>,
+    /// The cases that follow a lesson.
+    cases: BTreeMap<String, LessonCases>,
     /// The present name of each task that has moved, by its old name. Both have the form `lesson/task`.
     moved: BTreeMap<String, String>,
 }
@@ -32,6 +39,8 @@ struct CourseFile {
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum NextInCourse {
     Lesson(&'static LessonCard),
+    /// The lesson's cases, which then lead on.
+    Cases(&'static LessonCases),
     /// The page that ends this part.
     PartScore(&'static str),
     /// The choice among the parts that follow the first.
@@ -50,6 +59,10 @@ impl NextInCourse {
                     "diagram.next",
                     &[("title", title.into()), ("minutes", u64::from(card.minutes).into())],
                 )
+            }
+            NextInCourse::Cases(cases) => {
+                let rule = UiText::plain(format!("practice.rule.{}", cases.rule));
+                catalog.fill("course.to-cases", &[("count", cases.traps.len().into()), ("rule", rule.into())])
             }
             NextInCourse::PartScore(_) => catalog.get("course.to-score").into(),
             NextInCourse::PartChoice => catalog.get("course.to-choice").into(),
@@ -79,6 +92,21 @@ pub(crate) fn optional_sequel() -> Option<&'static LessonCard> {
 /// The name of the featured bug that breaks the rule of a lesson.
 pub(crate) fn bug_breaking_lesson_rule(id: &str) -> Option<&'static str> {
     course().bugs.get(id).map(String::as_str)
+}
+
+/// The cases that follow the lesson with this id.
+pub fn cases_after(id: &str) -> Option<&'static LessonCases> {
+    course().cases.get(id)
+}
+
+/// The minutes that these lessons take, with their cases.
+pub fn minutes<'a>(lessons: impl Iterator<Item = &'a LessonCard>) -> u64 {
+    let mut seconds = 0;
+    for card in lessons {
+        let case_count = cases_after(&card.id).map_or(0, |cases| cases.traps.len() as u64);
+        seconds += 60 * u64::from(card.minutes) + SECONDS_PER_CASE * case_count;
+    }
+    (seconds + 30) / 60
 }
 
 pub(crate) fn leads_to_protocol_comparison(id: &str) -> bool {

@@ -21,6 +21,9 @@ pub struct LessonRecord {
     /// Whether a test has shown that the learner already knows the material.
     #[serde(rename = "known", skip_serializing_if = "Not::not")]
     pub known_from_test: bool,
+    /// Whether the learner has answered or skipped the cases that follow the lesson.
+    #[serde(rename = "cases_passed", skip_serializing_if = "Not::not")]
+    pub has_passed_cases: bool,
     /// The fewest events in which the goal was reached.
     #[serde(rename = "best", skip_serializing_if = "Option::is_none")]
     pub fewest_events: Option<u64>,

@@ -14,6 +14,7 @@
 use super::course::NextInCourse;
 use super::explore::SearchNumbers;
 use super::format::{Lesson, Task, TaskKind};
+use super::mission::saved::SavedMission;
 use super::playthrough::{PlayedState, PlayedTask, Playthrough, TaskAttempt};
 use super::record::{LearnerAnswer, LessonRecord};
 use super::{file::LessonProblem, library, markup};
@@ -121,6 +122,8 @@ struct TaskProgress {
     guidance: Option<guidance::Guidance>,
     /// How many written hints of the exercise were shown.
     shown_hints: usize,
+    /// The [step](Runner::learner_step) at which the last of them was asked for. It is on the page only there.
+    hint_asked_at: Option<MomentId>,
     /// The moves of the exercise that were played as [`phases`], by their indexes.
     phases: Vec<Range<u64>>,
     /// The moves that each start from the beginning has taken back, the latest last.
@@ -129,8 +132,8 @@ struct TaskProgress {
     shows_solution: bool,
     /// The last step, if the task [replays](replay) the learner's moves.
     replay_end: Option<StepDescription>,
-    /// The number of this [play](super::mission::saved::SavedMission::play) of the mission.
-    mission_play: u32,
+    /// Where this play of the mission would resume.
+    saved_mission: SavedMission,
     mission_hints: mission_hints::MissionHints,
 }
 

@@ -34,6 +34,8 @@ pub struct PracticeCase {
     message: Option<Arc<dyn AnyEnvelope>>,
     /// The step that the correct protocol takes.
     step: Step,
+    /// The ids of the state columns that the table leaves out.
+    pub(super) hidden_columns: &'static [String],
 }
 
 impl PracticeCase {
@@ -54,6 +56,7 @@ impl PracticeCase {
             session,
             candidate,
             step,
+            hidden_columns: &[],
         })
     }
 
@@ -159,6 +162,7 @@ impl PracticeCase {
         let view = self.view();
         let mut given_state = GivenState::default();
         (self.cluster_kind().fill_given_state)(&view, &mut given_state);
+        given_state.table.columns.retain(|column| !self.hidden_columns.iter().any(|id| id == column.id));
 
         // The sender gets a row only if the message reveals something about it.
         if let Some(sender) = view.sender()

@@ -124,6 +124,17 @@ pub(super) async fn find_case(rng: &mut Rng, rule: &str, trap: &str) -> Result<P
         .await
 }
 
+/// The case with this trap that is easiest to read in the random run with this seed.
+pub(super) fn case_in_run(rule: &str, trap: &str, seed: u64) -> Result<PracticeCase, Diagnostic> {
+    let kind = cluster_kind(rule).ok_or_else(|| Diagnostic::from_key("practice.trouble.nothing"))?;
+    let mut candidates = Vec::new();
+    random_runs::visit_candidate_cases(kind, seed, &mut |candidate| candidates.push(candidate))?;
+
+    candidates.retain(|candidate| candidate.matches_protocol && candidate.trap.name == trap);
+    let easiest = candidates.into_iter().min_by_key(|candidate| candidate.complexity);
+    PracticeCase::new(easiest.ok_or_else(|| Diagnostic::from_key("practice.trouble.none"))?)
+}
+
 /// The best candidate of a search so far.
 struct Cheapest {
     candidate: CandidateCase,

@@ -1,5 +1,5 @@
-//! A round: ten different questions about rules that the learner has not mastered yet, or the questions of the
-//! [placement test](super::placement).
+//! A round: ten different questions about rules that the learner has not mastered yet, the questions of the
+//! [placement test](super::placement), or the cases that follow a lesson.
 //!
 //! A [`PracticeRound`] holds the current question and keeps the score. Its [`plan`] chooses the questions. Most of them
 //! are *cases*, in which the learner plays one node. Each has a *trap*: a common mistake that it invites.
@@ -7,7 +7,7 @@
 use super::case::PracticeCase;
 use super::mastery::MasteryByRule;
 use super::question::Question;
-use super::questions::{ALL_PROTOCOLS, PracticeRule, one_node_rules};
+use super::questions::{ALL_PROTOCOLS, PracticeRule, one_node_rule, one_node_rules};
 use super::{placement, pool};
 use crate::model::Diagnostic;
 use crate::util::tasks::block_on;
@@ -15,7 +15,8 @@ use plan::RoundPlan;
 
 mod plan;
 
-pub use plan::AskedCase;
+pub(crate) use plan::RoundKind;
+pub use plan::{AskedCase, LessonCases};
 
 /// Questions per round.
 pub const QUESTIONS_PER_ROUND: usize = 10;
@@ -67,8 +68,23 @@ impl PracticeRound {
             &MasteryByRule::default(),
             0,
         )?;
-        round.plan.is_placement_test = true;
+        round.plan.kind = RoundKind::PlacementTest;
         Ok(round)
+    }
+
+    /// The cases that follow a lesson, before the first one after the `skipped` ones is drawn.
+    pub(crate) fn after_lesson(
+        cases: &'static LessonCases,
+        skipped: usize,
+    ) -> Result<PracticeRound, Diagnostic> {
+        let rules = Vec::from_iter(one_node_rule(&cases.rule));
+        let mut round = PracticeRound::for_rules_deferred(0, rules, &MasteryByRule::default(), 0)?;
+        round.plan.kind = RoundKind::AfterLesson { cases, skipped };
+        Ok(round)
+    }
+
+    pub(crate) fn kind(&self) -> RoundKind {
+        self.plan.kind
     }
 
     /// All rules of the round, including those that are not asked yet.
@@ -121,15 +137,16 @@ impl PracticeRound {
 
     /// The number of the current question, counted from 1.
     pub fn question_number(&self) -> usize {
-        self.plan.asked.len()
+        let skipped = if let RoundKind::AfterLesson { skipped, .. } = self.kind() { skipped } else { 0 };
+        skipped + self.plan.asked.len()
     }
 
     /// The number of questions. In the placement test, a wrong answer lowers it.
     pub(crate) fn question_count(&self) -> usize {
-        if self.plan.is_placement_test {
-            placement::questions(&self.plan.placement_answers()).len()
-        } else {
-            QUESTIONS_PER_ROUND
+        match self.kind() {
+            RoundKind::Ordinary => QUESTIONS_PER_ROUND,
+            RoundKind::PlacementTest => placement::questions(&self.plan.placement_answers()).len(),
+            RoundKind::AfterLesson { cases, .. } => cases.traps.len(),
         }
     }
 
@@ -140,7 +157,7 @@ impl PracticeRound {
 
     /// Whether the round's last question has been answered.
     pub fn is_over(&self) -> bool {
-        let has_asked_all = self.asked().len() >= self.question_count();
+        let has_asked_all = self.question_number() >= self.question_count();
         has_asked_all && self.asked().iter().all(|asked| asked.was_correct.is_some())
     }
 

@@ -58,6 +58,7 @@ impl LessonRecord {
         }
         self.finished |= other.finished;
         self.known_from_test |= other.known_from_test;
+        self.has_passed_cases |= other.has_passed_cases;
         self.fewest_events = self.fewest_events.into_iter().chain(other.fewest_events).min();
         self.exercises.extend(other.exercises);
         self.carried_to.extend(other.carried_to);

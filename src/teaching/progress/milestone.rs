@@ -42,10 +42,10 @@ impl Milestone {
             SheetItem::plain(TextRole::Explanation, progress),
         ];
         items.extend(self.learned_rules(language));
-        if let Some(lesson @ NextInCourse::Lesson(_)) = next {
+        if let Some(next @ (NextInCourse::Lesson(_) | NextInCourse::Cases(_))) = next {
             items.push(SheetItem::with_role_marker(
                 TextRole::Condition { is_met: false },
-                lesson.button_text(catalog),
+                next.button_text(catalog),
             ));
         }
         items

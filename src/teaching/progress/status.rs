@@ -166,7 +166,9 @@ impl Progress {
         let course = self.course();
         match course.next() {
             NextInCourse::Lesson(card) => Some(card),
-            NextInCourse::PartScore(_) | NextInCourse::PartChoice => course.remaining().next(),
+            NextInCourse::Cases(_) | NextInCourse::PartScore(_) | NextInCourse::PartChoice => {
+                course.remaining().next()
+            }
             NextInCourse::ClosingPage => {
                 let first_open = self.lessons_with_status().find(|(_, status)| status.is_still_to_take());
                 course.pending_sequel.or(first_open.map(|(card, _)| card))

@@ -49,7 +49,10 @@ const MAX_EVENTS: u64 = 800;
 /// The address of the current screen.
 pub fn current_address(state: &State) -> String {
     match (state.screens.below_lab(), state.screens.lab()) {
-        (Screen::Practice(practice), _) => of_practice(practice),
+        (Screen::Practice(practice), _) => match &state.paused_lesson {
+            Some(lesson) if practice.lesson_cases().is_some() => lesson.id().into(),
+            _ => of_practice(practice),
+        },
         (Screen::Lesson(screen), _) => of_lesson(state, screen),
         (Screen::Tradeoffs(screen), _) => screen.link(),
         (_, Some(lab)) => of_lab(lab),

@@ -16,7 +16,7 @@ use crate::tui::lab::mode::Mode;
 use crate::tui::lab::run::captions::Captions;
 use crate::tui::lab::run::link::TakenBack;
 use crate::tui::lesson::{self, LessonScreen};
-use crate::tui::practice::Practice;
+use crate::tui::practice::{self, Practice};
 use serde::{Deserialize, Serialize};
 
 /// The screen of a tab.
@@ -51,6 +51,8 @@ struct OpenLesson {
     bookmark: Bookmark,
     /// Whether the learner takes their turn in the lab.
     is_in_lab: bool,
+    /// How many of the cases after the lesson are answered, if they are open.
+    answered_cases: Option<usize>,
 }
 
 /// A lab with all its runs.
@@ -72,7 +74,8 @@ struct OpenLab {
 impl SavedTabState {
     /// The note for the current screen. `is_stored` says whether the browser has stored the progress.
     pub fn of(state: &State, is_stored: bool) -> SavedTabState {
-        let work = if let Some(screen) = state.screens.lesson() {
+        let lesson_before_cases = state.paused_lesson.as_deref().filter(|_| answered_cases(state).is_some());
+        let work = if let Some(screen) = state.screens.lesson().or(lesson_before_cases) {
             Some(OpenWork::Lesson(OpenLesson::of(state, screen)))
         } else if let Some(practice) = state.screens.practice() {
             (is_stored && has_unfinished_round(practice)).then_some(OpenWork::Round)
@@ -134,7 +137,13 @@ impl SavedTabState {
 fn has_unfinished_round(practice: &Practice) -> bool {
     let has_answer =
         practice.round().is_some_and(|round| round.asked().iter().any(|case| case.was_correct.is_some()));
-    has_answer && !practice.is_placement_test && !practice.is_over()
+    has_answer && !practice.is_placement_test() && !practice.is_over()
+}
+
+/// `None` unless the cases after a lesson are open.
+fn answered_cases(state: &State) -> Option<usize> {
+    let round = state.screens.practice().filter(|practice| practice.lesson_cases().is_some())?.round()?;
+    Some(round.question_number() - usize::from(round.unanswered_rule_and_trap().is_some()))
 }
 
 impl OpenLesson {
@@ -148,6 +157,7 @@ impl OpenLesson {
             is_on_track: screen.is_on_exam_track,
             bookmark: screen.runner.bookmark(lab_of_turn.map(|lab| lab.run.session())),
             is_in_lab: lab_of_turn.is_some(),
+            answered_cases: answered_cases(state),
         }
     }
 
@@ -173,6 +183,11 @@ impl OpenLesson {
 
         if self.is_in_lab {
             lab_host::open_from_lesson(state);
+        }
+        if let Some(cases) = state.screens.lesson().and_then(LessonScreen::offered_cases)
+            && let Some(answered) = self.answered_cases.filter(|answered| *answered < cases.traps.len())
+        {
+            practice::update::open_lesson_cases(state, cases, answered);
         }
         Ok(())
     }

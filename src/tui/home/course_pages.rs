@@ -3,7 +3,7 @@
 
 use super::{CLOSING_PAGE, FACT_CHECK_PAGE, PART_SCORE_PAGE};
 use crate::i18n::MessageCatalog;
-use crate::teaching::lesson::course::pages;
+use crate::teaching::lesson::course::{minutes, pages};
 use crate::teaching::lesson::library::LessonCard;
 use crate::teaching::lesson::sheet::{Compactness, SheetItem, lay_out};
 use crate::tui::app::State;
@@ -18,7 +18,7 @@ const MAX_COLUMNS: u16 = 100;
 pub fn headline(state: &State) -> String {
     let course = &state.home.course;
     let (lesson, lessons) = course.position();
-    let minutes: u64 = course.remaining().map(|card| u64::from(card.minutes)).sum();
+    let minutes = minutes(course.remaining());
 
     if course.remaining().next().is_none() && !state.home.is_new_learner() {
         return state.home.scores.completion_sentence(state.catalog());
@@ -34,9 +34,10 @@ pub fn count_and_duration(
     lessons: impl Iterator<Item = &'static LessonCard>,
     catalog: &MessageCatalog,
 ) -> String {
-    let durations: Vec<u64> = lessons.map(|card| card.minutes.into()).collect();
-    let minutes: u64 = durations.iter().sum();
-    catalog.fill("course.length", &[("count", durations.len().into()), ("minutes", minutes.into())])
+    let lessons: Vec<&LessonCard> = lessons.collect();
+    let count = lessons.len();
+    catalog
+        .fill("course.length", &[("count", count.into()), ("minutes", minutes(lessons.into_iter()).into())])
 }
 
 /// The title of the open page.

@@ -76,6 +76,10 @@ pub fn panel(state: &State, screen: &LessonScreen) -> Panel {
             catalog,
         )]);
     }
+    if screen.offered_cases().is_some() {
+        let skip = Item::button("skip", catalog.get("course.skip-cases"), [UiCommand::SkipPage]);
+        panel.controls.push(vec![skip]);
+    }
     if panel.button("break").is_none() {
         panel.controls.extend(named_break_button(state, &items).map(|button| vec![button]));
     }

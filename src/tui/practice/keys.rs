@@ -63,9 +63,10 @@ fn continue_label(practice: &Practice) -> Option<&'static str> {
         Phase::Asking if practice.selected_answer.is_some() => "keys.answer",
         Phase::Asking | Phase::RunningNightShift(_) | Phase::FindingCase(_) => return None,
         Phase::End if matches!(practice.mode, PracticeMode::NightShift(_)) => "keys.next-night",
-        Phase::End if practice.is_placement_test => "keys.go-on",
+        Phase::End if practice.is_placement_test() => "keys.go-on",
         Phase::End => "keys.next-round",
         Phase::HarmlessMistake(aftermath) if aftermath.in_other_case.is_some() => "keys.other-case",
+        _ if practice.lesson_cases().is_some() && practice.round()?.is_over() => "keys.go-on",
         Phase::Correct
         | Phase::WrongClusterAnswer
         | Phase::FindingConsequence(_)

@@ -255,9 +255,7 @@ fn placement_summary(round: &PracticeRound, start: NextInCourse, catalog: &Messa
         NextInCourse::Lesson(card) => {
             catalog.fill("placement.start", &[("title", card.title(catalog.language).to_string().into())])
         }
-        NextInCourse::PartScore(_) | NextInCourse::PartChoice | NextInCourse::ClosingPage => {
-            catalog.get("placement.all-known").into()
-        }
+        _ => catalog.get("placement.all-known").into(),
     };
     let mut items = vec![explanation(result), emphasized(advice)];
     items.extend(closing_choices(start.button_text(catalog), catalog));

@@ -12,11 +12,13 @@ use super::{AnsweredQuestion, Mistake, MistakeSource, Phase, Practice, PracticeM
 use crate::model::{Diagnostic, Event, UiText};
 use crate::session::Session;
 use crate::sim::script::ScriptCommand;
+use crate::teaching::lesson::cards::card;
 use crate::teaching::lesson::course::NextInCourse;
 use crate::teaching::practice::{
-    Consequence, MasteryByRule, NightShift, PracticeCase, PracticeRound, PracticeRule, QUESTIONS_PER_ROUND,
-    SABOTAGE_CASES, Sabotage, WrongAnswerOutcome, all_rules,
+    Consequence, LessonCases, MasteryByRule, NightShift, PracticeCase, PracticeRound, PracticeRule,
+    SABOTAGE_CASES, Sabotage, WrongAnswerOutcome, all_rules, one_node_rule,
 };
+use crate::teaching::progress::status::lesson_of_rule;
 use crate::tui::action::UiCommand;
 use crate::tui::app::screens::Screen;
 use crate::tui::app::{State, store};
@@ -38,66 +40,62 @@ const FOREGROUND_RUNS: usize = if IS_OPTIMIZED { 30 } else { 0 };
 /// this soon is that habit, and not the wish to leave a verdict unread.
 const CONFIRMATION_TIME: Duration = Duration::from_secs(1);
 
-/// Begins a round about these rules, or about all of Raft, or else the placement test. An interrupted round continues.
-pub fn open(state: &mut State, about: Vec<PracticeRule>, is_test: bool) {
-    let today = state.today;
-    let mastery = store(state).progress().practice_mastery();
+/// Begins a round about these rules, or about all of Raft. An interrupted round continues.
+pub fn open_round(state: &mut State, about: Vec<PracticeRule>) {
     let rules = if about.is_empty() { all_rules(crate::catalog::DEFAULT_PROTOCOL).collect() } else { about };
-
-    // Whatever was interrupted is either continued or discarded.
-    let paused = state.paused_practice.take();
-    if let Some(paused) = paused
-        && !is_test
-        && paused.is_about(&rules)
-    {
-        return state.screens.open(Screen::Practice(paused));
+    if !resume(state, |paused| paused.is_about(&rules)) {
+        let mastery = store(state).progress().practice_mastery();
+        let seed = seed(&mastery, state.today);
+        begin_round(state, PracticeRound::for_rules_deferred(seed, rules, &mastery, state.today));
     }
-
-    let seed = seed(&mastery, today);
-    let round = if is_test {
-        PracticeRound::placement_test(seed)
-    } else {
-        PracticeRound::for_rules_deferred(seed, rules, &mastery, today)
-    };
-    begin(state, round.map(|round| Practice::new(PracticeMode::Round(round.into()), is_test)));
-    next_case(state);
-}
-
-/// Begins or continues an ordinary round.
-pub(crate) fn open_round(state: &mut State, rules: Vec<PracticeRule>) {
-    let is_test = false;
-    open(state, rules, is_test);
 }
 
 /// Begins the placement test.
-pub(crate) fn open_placement_test(state: &mut State) {
-    let is_test = true;
-    open(state, Vec::new(), is_test);
+pub fn open_placement_test(state: &mut State) {
+    state.paused_practice = None;
+    let seed = seed(&store(state).progress().practice_mastery(), state.today);
+    begin_round(state, PracticeRound::placement_test(seed));
+}
+
+/// Pauses the open lesson for the cases that follow it, and begins after the `skipped` ones, or where it was left.
+pub(crate) fn open_lesson_cases(state: &mut State, cases: &'static LessonCases, skipped: usize) {
+    state.paused_lesson = state.screens.close_lesson();
+    if !resume(state, |paused| paused.lesson_cases() == Some(cases)) {
+        begin_round(state, PracticeRound::after_lesson(cases, skipped));
+    }
+
+    // The rule's own lesson may be an optional one, or the learner may have come by a link.
+    let of_rule = one_node_rule(&cases.rule).and_then(lesson_of_rule);
+    let taken = of_rule.filter(|card| !store(state).progress().status(&card.id).is_still_to_take());
+    if let (Some(practice), Some(lesson)) = (state.screens.practice_mut(), &state.paused_lesson) {
+        practice.lesson_to_review = taken.or(card(lesson.id()));
+    }
 }
 
 /// Begins a night shift, or continues an interrupted one.
 pub fn open_night_shift(state: &mut State) {
-    let paused = state.paused_practice.take();
-    if let Some(paused) = paused
-        && matches!(paused.mode, PracticeMode::NightShift(_))
-    {
-        return state.screens.open(Screen::Practice(paused));
+    if !resume(state, |paused| matches!(paused.mode, PracticeMode::NightShift(_))) {
+        let night = NightShift::new(game_seed(state));
+        begin(state, night.map(|night| PracticeMode::NightShift(night.into())));
     }
-
-    let night = NightShift::new(game_seed(state));
-    begin(state, night.map(|night| new_game(PracticeMode::NightShift(night.into()))));
-}
-
-/// A night shift or a sabotage game, neither of which can be the placement test.
-fn new_game(mode: PracticeMode) -> Practice {
-    let is_test = false;
-    Practice::new(mode, is_test)
 }
 
 /// Begins a sabotage game, and starts to look for its first case.
 pub fn open_sabotage(state: &mut State) {
     let game = Sabotage::new(game_seed(state));
-    begin(state, game.map(|game| new_game(PracticeMode::Sabotage(game.into()))));
+    begin(state, game.map(|game| PracticeMode::Sabotage(game.into())));
+    next_case(state);
+}
+
+/// Continues whatever was interrupted if it is wanted, and otherwise discards it. Returns whether it continues.
+fn resume(state: &mut State, is_wanted: impl Fn(&Practice) -> bool) -> bool {
+    let Some(paused) = state.paused_practice.take().filter(|paused| is_wanted(paused)) else { return false };
+    state.screens.open(Screen::Practice(paused));
+    true
+}
+
+fn begin_round(state: &mut State, round: Result<PracticeRound, Diagnostic>) {
+    begin(state, round.map(|round| PracticeMode::Round(round.into())));
     next_case(state);
 }
 
@@ -150,9 +148,9 @@ fn seed(mastery: &MasteryByRule, today: u64) -> u64 {
 }
 
 /// Opens a new round or game, or says why it could not be created.
-fn begin(state: &mut State, practice: Result<Practice, Diagnostic>) {
-    match practice {
-        Ok(practice) => state.screens.open(Screen::Practice(Box::new(practice))),
+fn begin(state: &mut State, mode: Result<PracticeMode, Diagnostic>) {
+    match mode {
+        Ok(mode) => state.screens.open(Screen::Practice(Box::new(Practice::new(mode)))),
         Err(error) => state.notice = Some(error.message),
     }
 }
@@ -201,14 +199,17 @@ pub fn perform(state: &mut State, command: &UiCommand) {
 
 /// Returns to where practice was opened. An unfinished round can be resumed later.
 fn leave(state: &mut State) {
-    let paused =
-        state.screens.close_practice().filter(|practice| !practice.is_over() && !practice.is_placement_test);
+    let has_more = |practice: &Practice| match practice.lesson_cases() {
+        Some(_) => practice.round().is_some_and(|round| !round.is_over()),
+        None => !practice.is_over() && !practice.is_placement_test(),
+    };
+    let paused = state.screens.close_practice().filter(|practice| has_more(practice));
     leave_practice(state);
 
     if let Some(round) = paused.as_ref().and_then(|practice| practice.round()) {
-        let question_number = round.question_number().clamp(1, QUESTIONS_PER_ROUND);
+        let question_number = round.question_number().max(1);
         state.notice = Some(
-            UiText::plain("round.left").with("task", question_number).with("tasks", QUESTIONS_PER_ROUND),
+            UiText::plain("round.left").with("task", question_number).with("tasks", round.question_count()),
         );
     }
     state.paused_practice = paused;
@@ -221,7 +222,7 @@ fn answer(state: &mut State, index: usize) {
     let correct_index = practice.current_question().correct_index();
     let is_right = index == correct_index;
     // The placement test does not count as practice of a rule.
-    let to_record = if practice.is_placement_test {
+    let to_record = if practice.is_placement_test() {
         None
     } else {
         practice.round().and_then(|round| round.unanswered_rule_and_trap())
@@ -247,6 +248,11 @@ fn answer(state: &mut State, index: usize) {
         }
     };
 
+    let ends_lesson_cases =
+        practice.lesson_cases().is_some() && practice.round().is_some_and(PracticeRound::is_over);
+    if ends_lesson_cases {
+        lesson::update::pass_cases(state);
+    }
     if let Some((rule, trap)) = to_record {
         let today = state.today;
         let warning = store(state).record_answer(rule, trap, is_right, today);
@@ -277,7 +283,7 @@ fn advance(state: &mut State) {
         Phase::HarmlessMistake(aftermath) if aftermath.in_other_case.is_some() => {
             practice.phase = selected_consequence_phase(aftermath.clone(), practice, reduced_motion);
         }
-        Phase::End if practice.is_placement_test => {
+        Phase::End if practice.is_placement_test() => {
             let start = practice.recommended_start.unwrap_or(NextInCourse::ClosingPage);
             leave(state);
             // The test has led into the course, so that is where its lessons return to.
@@ -316,6 +322,10 @@ fn leave_feedback(state: &mut State) {
     match &practice.mode {
         PracticeMode::Round(round) if !round.is_over() => next_case(state),
         PracticeMode::Sabotage(game) if game.case_number() < SABOTAGE_CASES => next_case(state),
+        PracticeMode::Round(_) if practice.lesson_cases().is_some() => {
+            leave(state);
+            lesson::update::open_next(state);
+        }
         PracticeMode::Round(_) | PracticeMode::Sabotage(_) => end(state),
         PracticeMode::NightShift(_) => {}
     }
@@ -337,7 +347,7 @@ fn end(state: &mut State) {
     if !reduced_motion && let Some(mistake) = &mut practice.last_mistake {
         mistake.playback.time = Duration::ZERO;
     }
-    if practice.is_placement_test {
+    if practice.is_placement_test() {
         mark_known_lessons(state);
     }
 }

@@ -181,7 +181,7 @@ pub struct Heading {
 
 pub fn heading(practice: &Practice, catalog: &MessageCatalog) -> Heading {
     let game = catalog.get(match &practice.mode {
-        PracticeMode::Round(_) if practice.is_placement_test => "home.test",
+        PracticeMode::Round(_) if practice.is_placement_test() => "home.test",
         PracticeMode::Round(_) => "round.title",
         PracticeMode::NightShift(_) => "night.title",
         PracticeMode::Sabotage(_) => "saboteur.title",

@@ -2,6 +2,7 @@
 
 use serde::Deserialize;
 use std::collections::BTreeMap;
+use synod::teaching::lesson::course::course_lessons;
 use synod::teaching::lesson::library;
 
 #[derive(Deserialize)]
@@ -10,9 +11,9 @@ struct Glossary {
 }
 
 #[derive(Deserialize)]
-struct Term {
-    en: String,
-    zh: String,
+pub struct Term {
+    pub en: String,
+    pub zh: String,
     #[serde(default)]
     forms: Vec<String>,
     lesson: String,
@@ -21,7 +22,7 @@ struct Term {
 
 impl Term {
     /// Whether an English text contains the term as a whole word. Message names such as Promise are case-sensitive.
-    fn occurs_in(&self, text: &str) -> bool {
+    pub fn occurs_in(&self, text: &str) -> bool {
         let words =
             |text: &str| format!(" {} ", text.replace(|ch: char| !ch.is_alphanumeric() && ch != '-', " "));
         let text =
@@ -36,6 +37,14 @@ fn read(path: &str) -> String {
 
 fn terms() -> Vec<Term> {
     toml::from_str::<Glossary>(&read("assets/curriculum/glossary.toml")).unwrap().term
+}
+
+/// The terms that a learner of the course has not met by the end of a lesson. Paxos may be taken before Raft.
+pub fn untaught_after(id: &str) -> Vec<Term> {
+    let part = course_lessons().find(|card| card.id == id).unwrap().chapter;
+    let mut taken: Vec<_> = course_lessons().filter(|card| ["agree", part].contains(&card.chapter)).collect();
+    taken.truncate(taken.iter().position(|card| card.id == id).unwrap() + 1);
+    terms().into_iter().filter(|term| taken.iter().all(|card| card.id != term.lesson)).collect()
 }
 
 /// The id and source of each lesson, in the order of the course.

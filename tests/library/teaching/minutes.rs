@@ -185,8 +185,7 @@ fn the_first_chapter_and_either_protocol_take_at_most_an_hour() {
 fn the_manual_states_the_minutes_of_each_part() {
     let manual = include_str!("../../../docs/learning.md");
     for (chapter, row) in [("agree", "Why nodes must agree"), ("raft", "Raft"), ("paxos", "Paxos")] {
-        let minutes: u32 =
-            course::course_lessons().filter(|card| card.chapter == chapter).map(|card| card.minutes).sum();
+        let minutes = course::minutes(course::course_lessons().filter(|card| card.chapter == chapter));
         assert!(manual.contains(&format!("| {row} | {minutes} |")), "{row} takes {minutes} minutes");
     }
 }

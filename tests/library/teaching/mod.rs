@@ -10,7 +10,7 @@ mod edits;
 mod exercises;
 mod figure_8;
 mod fixed_words;
-mod glossary;
+pub mod glossary;
 mod index;
 mod invalid_values;
 mod limits;

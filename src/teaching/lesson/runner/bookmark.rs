@@ -28,8 +28,14 @@ pub(crate) struct Bookmark {
 struct TaskWork {
     chosen: Option<usize>,
     shown_hints: usize,
+    /// Whether the last of those is on the page.
+    #[serde(default)]
+    shows_hint: bool,
     shows_solution: bool,
     mission_play: u32,
+    /// The stored one may be that of another tab, which must not take this one's credit away.
+    #[serde(default)]
+    saved_mission: SavedMission,
     phases: Vec<Range<u64>>,
     moves: Option<Moves>,
 }
@@ -51,8 +57,10 @@ impl Runner {
             let task_work = TaskWork {
                 chosen: progress.chosen,
                 shown_hints: progress.shown_hints,
+                shows_hint: index == self.task_index && progress.hint_asked_at == self.learner_step(),
                 shows_solution: progress.shows_solution,
-                mission_play: progress.mission_play,
+                mission_play: progress.saved_mission.play,
+                saved_mission: progress.saved_mission.clone(),
                 phases: progress.phases.clone(),
                 moves: self.moves_in(index, lent_run.filter(|_| index == self.task_index)),
             };
@@ -101,7 +109,7 @@ impl Runner {
         for (index, task) in lesson.tasks.iter().enumerate() {
             let Some(work) = bookmark.work.get(task.id.get_ref()) else { continue };
             // A mission that was completed since then starts over, unless the page is about it.
-            if work.mission_play == self.progress[index].mission_play || index == shown_turn {
+            if work.mission_play == self.progress[index].saved_mission.play || index == shown_turn {
                 self.restore_work(index, work);
             }
         }
@@ -124,10 +132,10 @@ impl Runner {
     }
 
     fn restore_work(&mut self, task: usize, work: &TaskWork) {
-        if work.mission_play != self.progress[task].mission_play {
+        let saved = SavedMission { play: work.mission_play, ..work.saved_mission.clone() };
+        if saved != self.progress[task].saved_mission {
             self.progress[task] = TaskProgress::default();
             let result = self.record.missions.get(self.lesson.tasks[task].id.get_ref()).cloned();
-            let saved = SavedMission { play: work.mission_play, ..SavedMission::default() };
             self.resume_mission(task, saved, &result.unwrap_or_default());
         }
         if let Some(moves) = &work.moves {
@@ -136,7 +144,9 @@ impl Runner {
         }
 
         let option_count = self.lesson.tasks[task].options.len();
+        let step = self.learner_step();
         let progress = &mut self.progress[task];
+        progress.hint_asked_at = step.filter(|_| work.shows_hint);
         progress.chosen = work.chosen.filter(|option| *option < option_count);
         progress.shown_hints = work.shown_hints;
         progress.shows_solution = work.shows_solution;

@@ -13,7 +13,7 @@ use crate::sim::history::Moment;
 use crate::sim::script::ScriptCommand;
 use crate::sim::script::resolve::command_of;
 use crate::teaching::lesson::markup::{Block, Span, Style, paragraph};
-use crate::teaching::lesson::solver::moves::{solution_verbs, verb_of_event};
+use crate::teaching::lesson::solver::moves::verb_of_event;
 use crate::teaching::lesson::solver::{Assessment, Exercise, Loss, assess, find_losing_move};
 use crate::util::background::Background;
 use crate::util::background::spawn;
@@ -348,7 +348,7 @@ impl Runner {
             self.move_as_instruction(event, cluster)
         };
 
-        if let Some(action) = self.action_missing_from_footer(event) {
+        if let Some(action) = self.action_of_move(event) {
             return self.text_with_key(&UiText::plain("way.next-with-key").with("move", phrase), action);
         }
 
@@ -361,15 +361,13 @@ impl Runner {
         Some(paragraph(catalog.format(&text.with("move", phrase))))
     }
 
-    /// The action whose key makes a move, if the written solution has no such move. The footer lists only those.
-    fn action_missing_from_footer(&self, event: &Event) -> Option<&'static str> {
-        let verb = verb_of_event(event).filter(|_| self.is_in_tui && self.has_key_for(event))?;
-        let action = match verb {
+    /// The action whose key makes a move other than a delivery. The footer may have no room for that key.
+    fn action_of_move(&self, event: &Event) -> Option<&'static str> {
+        Some(match verb_of_event(event).filter(|_| self.is_in_tui && self.has_key_for(event))? {
             "fire" => "time-out",
             "cut" => "links",
             same => same,
-        };
-        solution_verbs(self.task()).all(|written| written != verb).then_some(action)
+        })
     }
 
     /// A move as an instruction, in the words of the diagram.

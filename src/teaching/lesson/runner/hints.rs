@@ -3,8 +3,11 @@
 //! The [written hints that fit](Runner::fitting_hints) come first, one after another. A learner who has moved, and has not
 //! lost, then gets the next move from their own state, which [`guidance`](super::guidance) finds. When no hint is left,
 //! the solution is shown.
+//!
+//! A hint goes away with the next move. On a screen, asking then first brings the last written one back, if it still fits.
 
 use super::{Page, Runner};
+use crate::sim::history::MomentId;
 use crate::teaching::lesson::library::is_built_in;
 use crate::teaching::lesson::markup::{Block, Span};
 
@@ -17,9 +20,12 @@ impl Runner {
         }
 
         if self.is_mission() {
-            self.advance_written_hint();
+            self.advance_written_hint(None);
+        } else if self.can_repeat_hint() {
+            self.progress_mut().hint_asked_at = self.learner_step();
         } else if self.has_written_hint() {
             self.progress_mut().shown_hints += 1;
+            self.progress_mut().hint_asked_at = self.learner_step();
             self.forget_hinted_moves();
             self.record_hint_shown();
         } else {
@@ -63,11 +69,23 @@ impl Runner {
         if self.is_mission() {
             return self.learner_run().is_some_and(|turn| self.has_written_hint_left(&turn.run));
         }
-        !self.is_solved() && (self.has_written_hint() || self.offers_next_move())
+        !self.is_solved() && (self.can_repeat_hint() || self.has_written_hint() || self.offers_next_move())
     }
 
     fn has_written_hint(&self) -> bool {
         self.progress().shown_hints < self.fitting_exercise_hints().len()
+    }
+
+    /// The step of the learner's run; `None` at its start.
+    pub(super) fn learner_step(&self) -> Option<MomentId> {
+        Some(self.learner_run().filter(|turn| turn.attempt.event_count() > 0)?.run.history().cursor())
+    }
+
+    /// Whether a move has hidden a written hint that still fits. A printed one can still be read.
+    fn can_repeat_hint(&self) -> bool {
+        self.is_in_tui
+            && self.progress().hint_asked_at != self.learner_step()
+            && self.last_written_hint().is_some()
     }
 
     pub(crate) fn can_show_solution(&self) -> bool {
@@ -103,14 +121,20 @@ impl Runner {
         if let Some(hint) = self.next_move_hint() {
             return Some(hint);
         }
+        let is_asked_here = self.progress().hint_asked_at == self.learner_step() && !self.is_solved();
+        self.last_written_hint().filter(|_| is_asked_here || self.is_measuring_layout)
+    }
+
+    /// The written hint that was shown last, if it still fits.
+    fn last_written_hint(&self) -> Option<Vec<Block>> {
         // The author's hints are for the start. They may contradict a plan from the learner's own state.
-        if (self.is_solved() && !self.is_measuring_layout) || self.has_hinted_move() {
+        if self.has_hinted_move() {
             return None;
         }
 
-        // A hint that no longer fits gives way to the last one that does.
-        let shown = self.fitting_exercise_hints().into_iter().take(self.progress().shown_hints);
-        let (index, hint) = shown.enumerate().next_back()?;
+        // The count of a lesson that is resumed includes the suggested moves.
+        let index = self.progress().shown_hints.min(self.every_hint().len()).checked_sub(1)?;
+        let hint = self.fitting_exercise_hints().into_iter().nth(index)?;
         Some(match self.preface_key(index) {
             Some(key) => self.with_preface(key, hint),
             None => hint,

@@ -1,5 +1,5 @@
-//! The hints of a mission. Each [written hint that fits](Runner::fitting_hints) is shown once. After those, and while the
-//! goal is missed, a hint names the next move of a [`WinningScript`], or the earlier state in which that begins. Once a
+//! The hints of a mission. Each [written hint that fits](Runner::fitting_hints) is shown once, and on a screen the last
+//! one again after a move. After those, and while the goal is missed, a hint names the next move of a [`WinningScript`], or the earlier state in which that begins. Once a
 //! move was offered for a goal, its written hints may be outdated, and are held back until the learner rewinds.
 //!
 //! The way is kept while the learner follows it. Each move shortens it, so the hints cannot lead in a circle.
@@ -8,6 +8,7 @@
 use super::Runner;
 use crate::model::{Event, Facts, NodeFacts, UiText};
 use crate::session::Session;
+use crate::sim::history::MomentId;
 use crate::teaching::lesson::format::MissionGoal;
 use crate::teaching::lesson::markup::Block;
 pub(crate) use crate::teaching::lesson::mission::solver::Suggestion;
@@ -18,6 +19,8 @@ use std::collections::{BTreeMap, BTreeSet};
 pub(super) struct MissionHints {
     /// How many written hints were shown, by the index of their goal.
     shown: BTreeMap<usize, usize>,
+    /// The step at which the last of them was shown.
+    shown_at: Option<MomentId>,
     /// The indexes of the goals for which a move was offered.
     offered: BTreeSet<usize>,
     way: Option<WinningScript>,
@@ -68,14 +71,26 @@ impl Runner {
 
     /// Whether the next hint is a written one.
     pub(crate) fn has_written_hint_left(&self, run: &Session) -> bool {
-        self.shown_goal_hints() < self.fitting_goal_hints(run).len()
+        self.can_repeat_goal_hint(run) || self.shown_goal_hints() < self.fitting_goal_hints(run).len()
     }
 
-    /// Moves on to the next written hint for the current goal.
-    pub(crate) fn advance_written_hint(&mut self) {
-        let goal = self.goal_index();
-        *self.progress_mut().mission_hints.shown.entry(goal).or_default() += 1;
-        self.record_hint_shown();
+    fn can_repeat_goal_hint(&self, run: &Session) -> bool {
+        let has_moved = self.progress().mission_hints.shown_at != Some(run.history().cursor());
+        self.is_in_tui && has_moved && self.current_written_hint(run).is_some()
+    }
+
+    /// Repeats the last written hint for the current goal, or moves on to the next one. `lent_run` is the learner's
+    /// run, if the lab has it.
+    pub(crate) fn advance_written_hint(&mut self, lent_run: Option<&Session>) {
+        let Some(run) = lent_run.or(self.learner_run().map(|turn| &turn.run)) else { return };
+        let (is_repeated, step) = (self.can_repeat_goal_hint(run), run.history().cursor());
+        self.progress_mut().mission_hints.shown_at = Some(step);
+
+        if !is_repeated {
+            let goal = self.goal_index();
+            *self.progress_mut().mission_hints.shown.entry(goal).or_default() += 1;
+            self.record_hint_shown();
+        }
     }
 
     /// The written hint that was asked for last.

@@ -35,7 +35,7 @@ impl Runner {
             path.iter().position(|moment| progress.autoplayed_moves.contains(moment));
         let is_played = steps_before_first_autoplay.is_some() || progress.has_autoplayed_ending;
         let saved = SavedMission {
-            play: self.progress().mission_play,
+            play: self.progress().saved_mission.play,
             goals_reached: progress.goals_reached,
             has_second_ending_early: progress.has_second_ending_early,
             moves,
@@ -49,6 +49,7 @@ impl Runner {
             goals_earning_credit: is_played.then(|| progress.goals_earning_credit()),
             shows_win: false,
         };
+        self.progress_mut().saved_mission = saved.clone();
         self.record_mission(saved);
     }
 
@@ -75,7 +76,7 @@ impl Runner {
     /// Lets a solved mission start over the next time it is opened. The learner has read its last page.
     pub(super) fn complete_mission(&mut self) {
         if self.lesson.is_mission(self.task_index) && self.is_solved() {
-            let play = self.progress().mission_play.saturating_add(1);
+            let play = self.progress().saved_mission.play.saturating_add(1);
             self.record_mission(SavedMission { play, ..SavedMission::default() });
         }
     }
@@ -83,14 +84,14 @@ impl Runner {
     /// Replaces the mission and its record with a new play, which keeps only the endings that the learner reached alone.
     pub(super) fn start_mission_afresh(&mut self) {
         let (Some(mission), Some(progress)) = (self.mission(), self.mission_progress()) else { return };
-        let play = self.progress().mission_play.saturating_add(1);
+        let play = self.progress().saved_mission.play.saturating_add(1);
         let saved = SavedMission::afresh(mission, play, progress.unaided_endings.clone());
 
         let turn = self.saved_turn(self.task_index, &saved);
         let mut turn = turn.unwrap_or_else(|| self.new_turn(self.task_index));
         turn.restore_played_moves(&saved);
         self.progress_mut().turn = Some(turn);
-        self.progress_mut().mission_play = play;
+        self.progress_mut().saved_mission = saved.clone();
         self.record_mission(saved);
     }
 
@@ -110,7 +111,7 @@ impl Runner {
         let saved = saved.with_endings_of(result, mission);
         // Only the learner's own moves can solve a mission.
         let unsolved = saved.goals_reached.min(mission.goals.len() - 1);
-        self.progress[index].mission_play = saved.play;
+        self.progress[index].saved_mission = saved.clone();
         if saved.goals() == 0 {
             return;
         }
@@ -120,7 +121,7 @@ impl Runner {
         turn.restore_played_moves(&saved);
         if turn.goals_reached() < saved.goals_reached {
             // Otherwise this window would count as being behind the outdated bookmark.
-            self.progress[index].mission_play = saved.play.saturating_add(1);
+            self.progress[index].saved_mission.play = saved.play.saturating_add(1);
         }
         self.progress[index].turn = Some(turn);
         self.record_endings(index);

@@ -165,9 +165,11 @@ impl<'a> SolutionFinder<'a> {
         Finding::Way(self.after_healing(from, &way).await.unwrap_or(way))
     }
 
-    /// One of the task's moves, other than a delivery, that wins at once. A known solution may take a detour.
+    /// One of the task's moves that wins at once. A known solution may take a detour.
     fn winning_move(&self, from: &dyn Simulation) -> Option<Event> {
-        let mut available = self.offered_actions(from).into_iter().filter(|event| self.is_available(event));
+        let deliveries = from.enabled_events().into_iter().filter(|event| matches!(event, Event::Deliver(_)));
+        let mut available =
+            self.offered_actions(from).into_iter().chain(deliveries).filter(|event| self.is_available(event));
         available.find(|event| self.outcome_after(event, from) == Outcome::Solved)
     }
 

@@ -9,8 +9,8 @@
 //! 2. A *retry*: another case of a trap that was answered wrongly a few questions ago.
 //! 3. A new question about the rule and the trap that the round has asked least often.
 //!
-//! Follow-ups and retries wait until several different rules have come up. The placement test uses none of this, and
-//! takes its questions from a fixed list.
+//! Follow-ups and retries wait until several different rules have come up. The placement test and the cases after a
+//! lesson use none of this, and take their questions from a fixed list.
 
 use crate::model::Diagnostic;
 use crate::teaching::practice::mastery::MasteryByRule;
@@ -19,6 +19,7 @@ use crate::teaching::practice::questions::{PracticeRule, cluster_kind, trap_name
 use crate::teaching::practice::random_runs::CandidateCase;
 use crate::teaching::practice::rng::Rng;
 use crate::teaching::practice::{placement, pool};
+use serde::Deserialize;
 use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 
@@ -41,6 +42,31 @@ const SAME_ANSWER_COST: usize = 4;
 /// What a case costs for each time that its trap has been asked.
 const SAME_TRAP_COST: usize = 2;
 
+/// The cases that follow a lesson.
+#[derive(Debug, PartialEq, Deserialize)]
+pub struct LessonCases {
+    /// The name of the rule that they are about.
+    pub rule: String,
+    /// The name of each one's trap, and the seed of a random run that sets it.
+    pub traps: Vec<(String, u64)>,
+    /// The ids of the state columns that have not been taught yet.
+    #[serde(default, rename = "hide")]
+    pub hidden_columns: Vec<String>,
+}
+
+/// Where the questions of a round come from.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) enum RoundKind {
+    /// They are drawn for what the learner has yet to master.
+    Ordinary,
+    PlacementTest,
+    /// They are the cases that follow a lesson, without the first ones, which were answered before a reload.
+    AfterLesson {
+        cases: &'static LessonCases,
+        skipped: usize,
+    },
+}
+
 /// A case that was asked in a round, and its result.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct AskedCase {
@@ -62,7 +88,7 @@ pub(super) struct RoundPlan {
     pub mastery: MasteryByRule,
     /// The cases so far, including the current one, each with its result.
     pub asked: Vec<AskedCase>,
-    pub is_placement_test: bool,
+    pub kind: RoundKind,
     rng: Rng,
     /// The day on which answers are recorded, counted from 1970.
     today: u64,
@@ -104,7 +130,7 @@ impl RoundPlan {
             right_answers: Vec::new(),
             retries: VecDeque::new(),
             seen: BTreeSet::new(),
-            is_placement_test: false,
+            kind: RoundKind::Ordinary,
         }
     }
 
@@ -163,7 +189,7 @@ impl RoundPlan {
         let Some(current) = self.asked.last() else { return false };
         let was_right = current.was_correct == Some(true);
         let was_follow_up = current.is_follow_up;
-        if self.is_placement_test || !was_right || was_follow_up {
+        if self.kind != RoundKind::Ordinary || !was_right || was_follow_up {
             return false;
         }
         let right_count = self.asked.iter().filter(|asked| asked.was_correct == Some(true)).count();
@@ -202,8 +228,15 @@ impl RoundPlan {
 
     /// The next question: another case of a trap that was missed, or else a new one.
     pub async fn next_question(&mut self) -> Result<Question, Diagnostic> {
-        if self.is_placement_test {
-            return self.next_placement_question().await;
+        match self.kind {
+            RoundKind::Ordinary => {}
+            RoundKind::PlacementTest => return self.next_placement_question().await,
+            RoundKind::AfterLesson { cases, skipped } => {
+                let (trap, seed) = &cases.traps[skipped + self.asked.len()];
+                let mut case = pool::case_in_run(&cases.rule, trap, *seed)?;
+                case.hidden_columns = &cases.hidden_columns;
+                return Ok(Question::AsOneNode(Arc::new(case)));
+            }
         }
 
         if let Some(retry) = self.take_due_retry()

@@ -9,6 +9,7 @@ use crate::teaching::lesson::Lesson;
 use crate::teaching::lesson::course::NextInCourse;
 use crate::teaching::lesson::library::LessonCard;
 use crate::teaching::lesson::runner::{Page, Runner};
+use crate::teaching::progress::course::next_after_lesson;
 use crate::tui::app::screens::Screen;
 use crate::tui::app::{State, store};
 use crate::tui::home::navigation::{leave_lesson, show_home};
@@ -42,6 +43,8 @@ pub(crate) fn open_in_course(state: &mut State, next: NextInCourse) {
                 state.notice = Some(fault.diagnostic.message);
             }
         }
+        // Practice opens those itself.
+        NextInCourse::Cases(_) => {}
         NextInCourse::PartScore(part) => {
             open_page(state, PART_SCORE_PAGE);
             state.home.scored_part = part;
@@ -49,6 +52,16 @@ pub(crate) fn open_in_course(state: &mut State, next: NextInCourse) {
         NextInCourse::PartChoice => open_page(state, PART_CHOICE_PAGE),
         NextInCourse::ClosingPage => open_page(state, CLOSING_PAGE),
     }
+}
+
+/// Records that the cases after the open or paused lesson are answered or skipped, so that it leads straight on.
+pub(crate) fn pass_cases(state: &mut State) {
+    let Some(screen) = state.screens.lesson_mut().or(state.paused_lesson.as_deref_mut()) else { return };
+    screen.runner.next_in_course = next_after_lesson(screen.runner.lesson());
+
+    let name = screen.runner.lesson().record_name();
+    let warning = store(state).update_lesson(&name, |record| record.has_passed_cases = true);
+    state.notice = warning.or(state.notice.take());
 }
 
 fn open_page(state: &mut State, page: &'static str) {

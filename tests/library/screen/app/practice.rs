@@ -19,7 +19,7 @@ const SIZES: [(u16, u16); 4] = [(160, 45), (120, 36), (80, 24), (40, 12)];
 /// A new round without animations.
 fn begin(language: Language) -> State {
     let mut state = State { reduced_motion: true, ..home(language) };
-    practice::update::open(&mut state, Vec::new(), false);
+    practice::update::open_round(&mut state, Vec::new());
     wait(&mut state);
     state
 }
@@ -70,7 +70,7 @@ fn answer(state: &mut State, right: bool) {
 fn heavy_no_case_of_any_protocol_shows_the_key_of_a_sentence() {
     for rule in all_rules("") {
         let mut state = State { reduced_motion: true, ..home(Language::En) };
-        practice::update::open(&mut state, vec![rule], false);
+        practice::update::open_round(&mut state, vec![rule]);
         wait(&mut state);
         for _ in 0..3 {
             let seen = screen(&mut state, (120, 36)).join("\n");
@@ -117,7 +117,7 @@ fn a_case_matches_its_snapshots() {
 #[test]
 fn the_harm_of_a_wrong_answer_matches_its_snapshots() {
     let mut state = State { reduced_motion: true, ..home(Language::En) };
-    practice::update::open(&mut state, vec![one_node_rule("up-to-date").unwrap()], false);
+    practice::update::open_round(&mut state, vec![one_node_rule("up-to-date").unwrap()]);
     wait(&mut state);
     // Granting a vote that must be denied is the mistake that does harm.
     loop {
@@ -199,7 +199,7 @@ fn play_round(topic: &str, today: u64, right: bool) -> Vec<(&'static str, Vec<St
     let mut state = State { reduced_motion: true, today, ..home(Language::En) };
     println!("{topic}, day {today}");
     let about = all_rules("").filter(|rule| [rule.protocol, rule.name].contains(&topic));
-    practice::update::open(&mut state, about.collect(), false);
+    practice::update::open_round(&mut state, about.collect());
     wait(&mut state);
     let mut asked = Vec::new();
     while !practice(&state).is_over() {
@@ -249,7 +249,7 @@ fn heavy_a_round_about_one_rule_repeats_no_question() {
 fn the_table_has_rows_only_for_the_learner_and_the_sender() {
     for rule in sample(synod::teaching::practice::one_node_rules(""), 7) {
         let mut state = State { reduced_motion: true, ..home(Language::En) };
-        practice::update::open(&mut state, vec![rule], false);
+        practice::update::open_round(&mut state, vec![rule]);
         wait(&mut state);
         let case = practice(&state).current_question().case().unwrap().clone();
         let known = [Some(case.learner_node()), case.message().map(|letter| letter.from())]
@@ -270,7 +270,7 @@ fn the_table_has_rows_only_for_the_learner_and_the_sender() {
 fn heavy_every_rule_fits_80_by_24_with_its_explanation() {
     for (rule, language) in all_rules("").flat_map(|rule| Language::all().map(move |it| (rule, it))) {
         let mut state = State { reduced_motion: true, ..home(language) };
-        practice::update::open(&mut state, vec![rule], false);
+        practice::update::open_round(&mut state, vec![rule]);
         wait(&mut state);
         for _ in 0..by_tier(2, 4) {
             // Wrong answers about one node lead to an animation, which has another layout.
@@ -346,7 +346,7 @@ fn assert_explains_rule(state: &mut State) {
 fn a_wrong_answer_says_what_its_rule_protects_and_leads_to_its_lesson_and_back() {
     for rule in sample(all_rules(""), 7) {
         let mut state = State { reduced_motion: true, ..home(Language::En) };
-        practice::update::open(&mut state, vec![rule], false);
+        practice::update::open_round(&mut state, vec![rule]);
         wait(&mut state);
         press(&mut state, "l");
         assert!(practice(&state).is_asking(), "the lesson would give the answer away");

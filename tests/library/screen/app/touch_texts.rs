@@ -194,21 +194,23 @@ fn missing_buttons(state: &mut State) -> Vec<String> {
 /// Reads a lesson with the help of its hints and solutions. The texts of a mission name the buttons of its lab.
 fn missing_buttons_in_lesson(id: &str, language: Language) -> Vec<String> {
     let (mut state, mut missing) = (open(id, language), Vec::new());
-    while let Some(screen) = state.screens.lesson() {
+    for _ in 0..200 {
+        let Some(screen) = state.screens.lesson() else { return missing };
         let (is_end, is_turn) =
             (screen.page() == Page::End, screen.awaits_action() || screen.awaits_mission());
-        if !screen.awaits_mission() {
+        // The menu would cancel the offer of the solution.
+        if !screen.awaits_mission() && panel(&state).button("solution").is_none() {
             missing.extend(missing_buttons(&mut state));
         }
         if is_end {
-            break;
+            return missing;
         }
 
         let page = panel(&state);
         let ways: &[&str] = if is_turn { &["solution", "hint"] } else { &["next", "option-0"] };
         tap(&mut state, &[ways.iter().find(|name| page.button(name).is_some()).unwrap()]);
     }
-    missing
+    panic!("{id} does not end: {:#?}", panel(&state));
 }
 
 #[test]

@@ -152,7 +152,7 @@ fn a_lesson_is_finished_without_its_exam_question_which_is_one_key_away() {
 #[test]
 fn the_longest_exercise_of_the_course_keeps_its_instructions_and_aims() {
     let text = after(&mut open("raft-figure-8", "goal"), "1 t → →");
-    for part in ["Endanger your $50", "restarts a node.", "✓ n2 has only", "leader of term 3"] {
+    for part in ["Endanger your $50", "restarts a node.", "✓ Leave n2 with only", "leader of term 3"] {
         assert!(text.contains(part), "no {part} in: {text}");
     }
 }

@@ -226,13 +226,13 @@ fn no_task_or_goal_reads_as_a_list_of_steps() {
 #[test]
 fn no_goal_is_ticked_by_a_forbidden_move_or_after_it() {
     for (id, task, keys, goals) in [
-        ("raft-election", "step-down", "5 k", "○ n5 keeps running"),
-        ("raft-election", "step-down", "5 k r", "○ n5 keeps running"),
+        ("raft-election", "step-down", "5 k", "○ Make n5 a follower"),
+        ("raft-election", "step-down", "5 k r", "○ Make n5 a follower"),
         (
             "raft-election-restriction",
             "anyway",
             "1 r k 2 t →*6 3 t → →",
-            "○ n3 is the leader. (true, but after the mistake) ✗ n1",
+            "○ Get n3 elected. (done, but after the mistake) ✗ Leave n1",
         ),
     ]
     .thin(3)

@@ -146,7 +146,7 @@ fn the_text_of_an_exercise_of_the_course_describes_its_start_in_words_that_stay_
 }
 
 #[test]
-fn the_first_hint_returns_when_a_move_ends_a_later_one() {
+fn a_move_ends_every_hint_and_only_the_first_can_return() {
     let lesson = synod::teaching::lesson::lesson("kill-a-leader").unwrap();
     let hint_after = |keys| {
         let state =
@@ -155,5 +155,7 @@ fn the_first_hint_returns_when_a_move_ends_a_later_one() {
         items.into_iter().find(|item| item.role == TextRole::Hint).map(|item| plain_lines(&item.blocks))
     };
     assert!(hint_after("H").is_some() && hint_after("H H") != hint_after("H"));
-    assert_eq!(hint_after("H H 3 k"), hint_after("H"));
+    assert_eq!([hint_after("H 3 k"), hint_after("H H 3 k")], [None, None]);
+    assert_eq!(hint_after("H 3 k H"), hint_after("H"));
+    assert!(![hint_after("H"), hint_after("H H")].contains(&hint_after("H H 3 k H")));
 }

@@ -286,10 +286,10 @@ fn the_hint_names_the_key_that_recovers_and_that_key_has_a_button() {
 fn a_lost_task_marks_the_condition_that_was_broken() {
     let mut state = open("paxos-four-messages", "overtake");
     let text = after(&mut state, "space space");
-    assert!(text.contains("✗ Momo is not chosen. ○ Kiki is chosen."), "{text}");
+    assert!(text.contains("✗ Keep Momo from being chosen. ○ Get Kiki chosen."), "{text}");
 
     let text = after(&mut state, "R");
-    assert!(text.contains("✓ Momo is not chosen. ○ Kiki is chosen."), "{text}");
+    assert!(text.contains("✓ Keep Momo from being chosen. ○ Get Kiki chosen."), "{text}");
 }
 
 #[test]

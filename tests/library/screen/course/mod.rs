@@ -1,6 +1,7 @@
 //! Lessons, exercises and missions, and the learner's progress through them.
 
 mod arrow_selection;
+mod cases;
 mod exercises;
 pub mod fair_play;
 mod finishing;
@@ -23,6 +24,7 @@ mod page_subject;
 mod pages;
 mod placement;
 mod progress;
+mod quoted_labels;
 mod results;
 mod rewind;
 pub mod shared_keys;

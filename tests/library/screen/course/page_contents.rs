@@ -52,7 +52,7 @@ fn a_new_node_is_not_shown_as_restarted() {
 fn reached_conditions_are_ticked() {
     let mut state = lesson_after("quorum", 3, "", Language::En);
     let seen = screen(&mut state, (120, 36));
-    let aim = seen.iter().find(|row| row.contains("election has started")).unwrap();
+    let aim = seen.iter().find(|row| row.contains("not start a new election")).unwrap();
     assert!(aim.contains('✓'), "{aim}");
 }
 

@@ -16,7 +16,7 @@ fn practice(state: &mut State) -> &mut Practice {
 /// Takes the test. `is_right` gets the number of the question, from 1, and the number of its answers.
 fn take_test(seed: u64, mut is_right: impl FnMut(usize, usize) -> bool) -> State {
     let mut state = State { reduced_motion: true, today: seed, ..home(Language::En) };
-    practice::update::open(&mut state, Vec::new(), true);
+    practice::update::open_placement_test(&mut state);
     for number in 1.. {
         while practice(&mut state).is_finding_case() {
             update::tick(&mut state, Duration::ZERO);

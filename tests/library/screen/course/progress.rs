@@ -58,7 +58,7 @@ pub fn skip_to_end(state: &mut State) {
 /// Skips through the open lesson, and continues to what follows it.
 fn finish(state: &mut State) {
     skip_to_end(state);
-    lesson::update::open_next(state);
+    press(state, if course::cases_after(&open_lesson(state).unwrap()).is_some() { "pgdn" } else { "space" });
 }
 
 #[test]
@@ -85,7 +85,7 @@ fn the_course_leads_through_both_parts_in_either_order_and_ends() {
 #[test]
 fn the_home_screen_shows_the_position_and_offers_the_choice() {
     let mut state = after(&ids(&["agree"]), Language::En);
-    let left: u32 = course::course_lessons().skip(4).map(|card| card.minutes).sum();
+    let left = course::minutes(course::course_lessons().skip(4));
     let seen = text(&mut state);
     assert!(seen.contains(&format!("lesson 5 of 14, {left} minutes left")), "{seen}");
     press(&mut state, "enter");

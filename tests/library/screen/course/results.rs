@@ -31,10 +31,10 @@ const LAST_GOALS: &str =
     "settle; timeout n3; settle; request n3 x=2; settle; heal; fire n3 heartbeat; settle";
 
 /// A state folder.
-struct Profile(tempfile::TempDir);
+pub struct Profile(tempfile::TempDir);
 
 impl Profile {
-    fn new() -> Profile {
+    pub fn new() -> Profile {
         Profile(tempfile::tempdir().unwrap())
     }
 
@@ -46,7 +46,7 @@ impl Profile {
         self.folder().join("progress.toml")
     }
 
-    fn window(&self, link: &str) -> App {
+    pub fn window(&self, link: &str) -> App {
         let mut app = home_with_progress(self.folder());
         address::open(&mut app, link);
         app
@@ -76,13 +76,13 @@ impl Profile {
         files::open(&mut self.window(""), &[other.file().display().to_string()]);
     }
 
-    fn synod(&self, arguments: &[&str]) -> String {
+    pub fn synod(&self, arguments: &[&str]) -> String {
         let done = run(self.folder(), self.folder(), "en", arguments, "");
         assert_eq!(done.code, Some(0), "{done:?}");
         done.out
     }
 
-    fn records(&self) -> Value {
+    pub fn records(&self) -> Value {
         json!(Progress::read_from(Some(self.folder())).0.lessons)
     }
 
@@ -137,7 +137,7 @@ fn read_on(app: &mut App) {
     panic!("the task does not end");
 }
 
-fn reload(closed: &App, profile: &Profile, is_stored: bool) -> App {
+pub fn reload(closed: &App, profile: &Profile, is_stored: bool) -> App {
     let note = serde_json::to_string(&SavedTabState::of(closed, is_stored)).unwrap();
     let mut opened = profile.window("");
     serde_json::from_str::<SavedTabState>(&note).unwrap().restore(&mut opened);
@@ -377,4 +377,20 @@ fn other_json_is_not_imported() {
         files::open(&mut app, &[profile.folder().join("package.json").display().to_string()]);
         assert_ne!(app.notice.as_ref().unwrap().key, "browser.taken-in", "{text}");
     }
+}
+
+#[test]
+#[cfg_attr(not(full_tests), ignore = "cargo test-full")]
+fn a_reload_takes_no_played_move_from_another_tab() {
+    let profile = Profile::after(MID_WRITE, SURVIVES);
+    let [mut helped, mut alone] = [(); 2].map(|()| profile.in_lab(MID_WRITE));
+    type_all(&mut helped, "rewind");
+    while !is_solved(&helped) {
+        accept_hint(&mut helped);
+    }
+    assert!(!profile.has_won(MID_WRITE));
+
+    type_all(&mut alone, "rewind");
+    type_all(&mut reload(&alone, &profile, true), VANISHES);
+    assert!(profile.has_won(MID_WRITE));
 }

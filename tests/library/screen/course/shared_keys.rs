@@ -142,9 +142,9 @@ fn the_inspector_follows_the_selection_until_the_next_move() {
     assert!(after(&mut state, "i").contains("If it arrives now: n1 votes for n5."));
     assert!(after(&mut state, "↓").contains("If it arrives now: n2 votes for n5."));
     assert!(after(&mut state, "4").contains("votedFor: n3"));
-    assert!(after(&mut state, "space").contains("○ n5 is the leader."));
+    assert!(after(&mut state, "space").contains("○ Get n5 elected."));
     assert!(after(&mut state, "i w").contains("n2 votes for n5"));
-    assert!(after(&mut state, "u").contains("○ n5 is the leader."));
+    assert!(after(&mut state, "u").contains("○ Get n5 elected."));
 }
 
 #[test]

@@ -121,7 +121,7 @@ fn a_hint_of_an_own_lesson_names_the_start_while_the_run_is_past_it() {
 
     let seen = after(&mut app, "space H H");
     assert!(seen.contains(&squeezed("(Written for the starting position.) Kill n1")), "{seen}");
-    let seen = after(&mut app, "u k");
+    let seen = after(&mut app, "u k H");
     assert!(seen.contains("Killn1.") && !says(&app, &seen, "way.hint-for-start"), "{seen}");
 }
 
@@ -222,4 +222,39 @@ fn the_hints_of_a_mission_from_the_menu_count_and_each_visit_adds_its_own() {
         let record = app.progress_store.as_ref().unwrap().lesson("raft-commit").unwrap();
         assert_eq!((record.hints["both-sides"], &record.task), (visit, &None));
     }
+}
+
+#[test]
+fn a_hint_goes_with_the_next_move_and_comes_back_first() {
+    for language in Language::all().thin(2) {
+        let mut app = open("raft-log-repair/save", language);
+        let idea = written_hints(&app).remove(0);
+        assert!(after(&mut app, "t →*3 H").contains(&idea));
+
+        let seen = after(&mut app, "space");
+        let mut unhinted = open("raft-log-repair/save", language);
+        assert_eq!(seen, after(&mut unhinted, "t →*3 space"));
+
+        assert!(after(&mut app, "H").contains(&idea));
+        let seen = after(&mut app, "H");
+        assert!(says(&app, &seen, "way.next"), "{seen}");
+        assert_eq!(app.screens.lesson().unwrap().runner.progress_record().hints["save"], 2);
+    }
+}
+
+#[test]
+fn in_a_mission_too_the_last_written_hint_comes_back_after_a_move() {
+    let mut app = open("raft-replicate/stop-writes", Language::En);
+    let idea = written_hints(&app).remove(0);
+    assert!(after(&mut app, "space H").contains(&idea));
+    assert!(!after(&mut app, "space").contains(&idea));
+    assert!(after(&mut app, "H").contains(&idea));
+    assert!(!after(&mut app, "H").contains(&idea));
+}
+
+#[test]
+fn a_delivery_that_wins_is_the_suggested_move() {
+    let mut app = open("raft-election/step-down", Language::En);
+    after(&mut app, "space ↓*3 space H H space");
+    assert!(app.screens.lesson().unwrap().is_task_solved(), "{}", screen(&mut app, NORMAL));
 }

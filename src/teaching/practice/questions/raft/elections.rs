@@ -284,7 +284,7 @@ pub(super) static YIELD: PracticeQuestion = PracticeQuestion {
     answers: &[
         // "I become a follower of the sender."
         PossibleAnswer::right_if("follow", |view| !is_stale_term(view))
-            .by_rules(&[&rules::CANDIDATE_YIELDS, &rules::NEWER_TERM])
+            .by_rules(&[&rules::CANDIDATE_YIELDS, &rules::NEWER_TERM, &rules::STEP_DOWN])
             .if_wrong(OnlyDescribed("practice.described.follows-old-leader"))
             .recognized_by(|_, step| is_follower(step)),
         // "I remain a candidate. Its term is lower than mine."

@@ -215,9 +215,9 @@ fn a_stray_move_after_the_win_unticks_no_goal() {
 #[test]
 fn a_goal_that_does_not_count_says_why() {
     for (place, keys, label) in [
-        ("kill-a-leader/successor", "5 t → →", "○ n5 is the leader. (true, but after the mistake)"),
-        ("broken-random-leader/prevent", "space space", "still in flight. (reached the wrong way)"),
-        ("raft-replicate/thief", "→ →", "○ n1 has confirmed the deposit. (true, but after the mistake)"),
+        ("kill-a-leader/successor", "5 t → →", "○ Get n5 elected. (done, but after the mistake)"),
+        ("broken-random-leader/prevent", "space space", "appointment in flight. (reached the wrong way)"),
+        ("raft-replicate/thief", "→ →", "○ Make n1 confirm the deposit. (done, but after the mistake)"),
     ]
     .thin(3)
     {

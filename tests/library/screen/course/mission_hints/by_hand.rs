@@ -248,11 +248,9 @@ fn from_the_start_the_offers_have_the_faults_requests_and_timeouts_of_the_soluti
 #[cfg_attr(not(full_tests), ignore = "cargo test-full")]
 fn an_offer_is_for_the_goal_on_the_screen_or_says_that_it_is_not() {
     // The shortest end of the solution elects n2 at once, which loses the $50 unless its copy arrives first.
-    for (keys, goal, is_for_other_ending) in [
-        ("`:drop n1>n3` enter 1 k", "Make a new leader apply the $50", false),
-        ("3 t 2 t", "Kill n1 before it confirms", true),
-    ]
-    .thin(2)
+    for (keys, goal, is_for_other_ending) in
+        [("`:drop n1>n3` enter 1 k", "Save the $50", false), ("3 t 2 t", "Kill n1 before it confirms", true)]
+            .thin(2)
     {
         let mut app = open("mid-write", Language::En);
         assert_shows(&mut app, keys, goal);

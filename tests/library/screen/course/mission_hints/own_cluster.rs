@@ -87,7 +87,7 @@ fn the_keys_of_the_duels_hint_work_after_a_rewind() {
         [(Language::En, "Hint: At the start, ask n3"), (Language::Zh, "在起点让 n3")].thin(2)
     {
         let mut app = open("duel", language);
-        assert_shows(&mut app, "→*4 u H R H", beginning);
+        assert_shows(&mut app, "→*4 u H R H H", beginning);
         press(&mut app, "3 c enter → →");
         assert!(
             app.screens.lesson().unwrap().runner.conditions_with_status()[0].1,
