@@ -309,6 +309,23 @@ fn the_meaning_of_a_word_settles_the_verdict() {
 }
 
 #[test]
+fn a_word_that_only_resembles_a_harmless_one_decides_nothing() {
+    let failed_read = "INFO client=A start=0 end=1 op=put key=x value=1 result=ok\n\
+                       ERROR client=B start=2 end=3 op=get key=x value=\n\
+                       INFO client=B start=4 end=5 op=get key=x value=1\n";
+    for log in [
+        table("value,result", "put,paid,ok;get,,paid;get,,pending"),
+        table("value,result,status", "put,open,,ok;get,,closed,ok"),
+        pairs("ClientOK ", "ClientError "),
+        pairs("client.done ", "client.timeout "),
+        failed_read.into(),
+    ] {
+        assert_result(&log, &["--initial", "nil"], UNDECIDED, "");
+    }
+    assert_result(&table("value,result", "put,1,OK;put,2,NOLEADER;get,,1"), &[], PASSES, "");
+}
+
+#[test]
 fn a_verdict_that_rests_on_no_unknown_word_stands() {
     for (log, status) in [
         (fixture("error-as-result.csv"), PASSES),

@@ -273,6 +273,7 @@ fn a_pass_beside_a_skipped_step_is_undecided() {
     place.write("run", with_line(r#"raft: {"time": 1"#));
     assert_confirmed(&place, &["run"], "--accept skipped-lines", PASSES);
 
+    assert_eq!(status(with_line(r#"[n1] votes: {"n1", "n2"}"#)), PASSES);
     for step in [&format!("INFO {} (raft.go:7)", lines[1]), r#"{"kind": "crash", "server": "c"}"#] {
         assert_eq!(status(with_line(step)), UNDECIDED, "{step}");
     }

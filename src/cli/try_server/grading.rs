@@ -91,6 +91,7 @@ impl Grader<'_> {
         let mut subject = ServerUnderTest::new(&start);
         let mut unimplemented = Vec::new();
         let mut first_failure = None;
+        let mut later_timeout = None;
 
         for level in 0..self.suite.levels.len() {
             self.generate_cases(level)?;
@@ -110,6 +111,7 @@ impl Grader<'_> {
             if let Some(error) = subject.program.first_error().filter(is_timeout) {
                 results.add_level(self.level_row(level, Outcome::Undecided));
                 if first_failure.is_some() {
+                    later_timeout = Some(error);
                     break;
                 }
                 self.skip_remaining(results);
@@ -137,6 +139,9 @@ impl Grader<'_> {
             // Explaining starts the server again. On Windows, it cannot be compiled while it is still running.
             drop(subject);
             self.explain_step(&failed.request, &failed.step, results)?;
+            if let Some(error) = later_timeout {
+                self.explain_timeout(&error, None, results)?;
+            }
             return Ok(Some(TestFailure::WrongResponse { level, failed }));
         }
 
