@@ -34,13 +34,21 @@ pub(super) struct Evaluation<'a> {
     work: Cell<usize>,
     /// The strings that differed from a number only in their spelling, as `1.10` does from 1.1.
     near_misses: RefCell<BTreeSet<String>>,
+    /// Whether anyone would see an error. If not, a field of a node's name is only missing.
+    reports_errors: bool,
 }
 
 type Evaluated<'a> = Result<Value<'a>, Diagnostic>;
 
 impl<'a> Evaluation<'a> {
     pub fn new(facts: &'a Facts) -> Evaluation<'a> {
-        Evaluation { facts, past: None, work: Cell::new(0), near_misses: RefCell::default() }
+        Evaluation {
+            facts,
+            past: None,
+            work: Cell::new(0),
+            near_misses: RefCell::default(),
+            reports_errors: true,
+        }
     }
 
     pub fn with_past(facts: &'a Facts, past: &'a ExprMemory) -> Evaluation<'a> {
@@ -48,7 +56,8 @@ impl<'a> Evaluation<'a> {
     }
 
     /// Whether a condition holds. False if it cannot be evaluated.
-    pub fn is_true(&self, condition: &Expression) -> bool {
+    pub fn is_true(mut self, condition: &Expression) -> bool {
+        self.reports_errors = false;
         self.evaluate(condition).is_ok_and(|value| value.is_true())
     }
 
@@ -188,7 +197,7 @@ impl<'a> Evaluation<'a> {
             Value::List(_) | Value::Entries(_) if name == "length" => {
                 return Err(Diagnostic::from_key("error.length"));
             }
-            Value::Keyword(node) if value.node().is_some() => {
+            Value::Keyword(node) if self.reports_errors && value.node().is_some() => {
                 return Err(
                     Diagnostic::about_word("error.field-of-name", name).with("name", String::from(*node))
                 );

@@ -81,6 +81,6 @@ pub struct SpannedExpr {
 impl SpannedExpr {
     /// Whether the expression holds in a state. False if it cannot be evaluated there.
     pub fn is_true(&self, facts: &Arc<Facts>) -> bool {
-        self.compiled.holds(facts).unwrap_or(false)
+        self.compiled.is_true(facts)
     }
 }

@@ -70,7 +70,7 @@ fn is_one_of(name: &str, nodes: NodeSet) -> bool {
 
 /// As for the learner's own moves, a condition that cannot be evaluated is false.
 fn holds(condition: &CompiledExpr, facts: &Facts) -> bool {
-    condition.holds(facts).unwrap_or(false)
+    condition.is_true(facts)
 }
 
 impl SearchGoal for Exercise {
