@@ -169,6 +169,22 @@ fn a_copy_of_a_built_in_lesson_takes_no_answer_to_another_question() {
 }
 
 #[test]
+fn a_copy_of_a_built_in_lesson_keeps_its_results_when_a_release_rewords_the_original() {
+    let place = Place::new();
+    let original = include_str!("../../lessons/reading/old-leader.toml");
+    let (now, earlier) = ("acknowledgment of n1’s heartbeat is", "“success” reply to n1 is");
+    place.write("earlier.toml", original.replace(now, earlier));
+    place.write("other.toml", original.replace(now, "vote is"));
+    let record = "[lessons.old-leader]\ntask = \"end\"\nfinished = true\nexercise-trick = true\n";
+    place.write("done.toml", format!("schema = 1\n{record}"));
+    place.synod(&["progress", "import", "done.toml"]).good();
+
+    assert_eq!(results(&place, "earlier.toml"), results(&place, "old-leader"));
+    assert_eq!(results(&place, "earlier.toml")[0], "finished");
+    assert_ne!(results(&place, "other.toml")[0], "finished");
+}
+
+#[test]
 fn an_import_under_the_earlier_title_counts_for_the_renamed_lesson() {
     let place = Place::new();
     place.write("renamed.toml", EVERY_TASK.replace("Week 1", "Majorities"));

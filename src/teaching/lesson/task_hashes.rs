@@ -9,6 +9,10 @@ use super::record::LessonRecord;
 use siphasher::sip::SipHasher24;
 use std::collections::BTreeMap;
 
+/// The scored tasks of built-in lessons that a release has reworded, each with the hash of its earlier text. A teacher
+/// may have handed out a copy of such a lesson, whose results are stored under the built-in one.
+const REWORDED: [(&str, &str); 2] = [("again", "f5c3d6f7863638c7"), ("trick", "1df7b28a4d9b9014")];
+
 impl LessonRecord {
     /// Notes which answers are guesses. Also stores the order and the hashes of the tasks, unless synod includes the
     /// lesson.
@@ -30,6 +34,18 @@ impl LessonRecord {
         let hashes = task_hashes(lesson);
         if !hashes.is_empty() {
             self.task_hashes = Some(hashes);
+        }
+    }
+
+    /// Stores the hashes that the record of a built-in lesson lacks. Its learner may have seen an earlier wording, so
+    /// that counts where `copy` has it.
+    pub(crate) fn record_built_in_hashes(&mut self, built_in: &Lesson, copy: &Lesson) {
+        let mut earlier = task_hashes(copy);
+        earlier.retain(|task, hash| REWORDED.contains(&(task, hash)));
+
+        self.record_task_hashes(built_in);
+        if let Some(hashes) = &mut self.task_hashes {
+            hashes.extend(earlier);
         }
     }
 

@@ -87,7 +87,7 @@ impl EarlierRecord {
         let built_in = library::library().iter().find(|card| card.id == name).map(|card| card.lesson());
         // The record of a built-in lesson stores no hashes.
         if let Some(original) = built_in.as_ref().filter(|original| has_tasks_of(&record, original)) {
-            record.record_task_hashes(original);
+            record.record_built_in_hashes(original, lesson);
         }
 
         let name = name.to_string();
