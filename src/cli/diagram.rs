@@ -63,7 +63,9 @@ pub fn diagram(arguments: &DiagramArguments, ascii: bool, catalog: &MessageCatal
         Format::Mermaid => OutputKind::Mermaid,
     };
     let output = open_output(script.as_deref(), arguments.output.as_deref(), content)?;
-    let text = if output.is_some() { content.with_checksum_comment(&text) } else { text };
+    // Printed Mermaid is pasted into other files.
+    let text =
+        if output.is_some() || format == Format::Svg { content.with_checksum_comment(&text) } else { text };
 
     // JavaScript measures a string in UTF-16 units.
     let length = text.encode_utf16().count();

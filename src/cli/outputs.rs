@@ -3,7 +3,7 @@
 
 use crate::model::Diagnostic;
 use crate::storage::files;
-use siphasher::sip::SipHasher24;
+use crate::util::text::{markup_with_checksum, with_checksum};
 use std::path::Path;
 
 /// The line in the head of every page.
@@ -29,17 +29,14 @@ pub enum OutputKind<'a> {
 }
 
 impl OutputKind<'_> {
-    /// Ends a text with a comment that lets the same kind of output replace it. The comment has a checksum, so that it
-    /// no longer counts once the user has edited the file.
+    /// Ends a text with a comment that lets the same kind of output replace it.
     pub fn with_checksum_comment(self, text: &str) -> String {
-        let (start, end) = match self {
-            OutputKind::Mermaid => ("%%", ""),
-            OutputKind::Script => ("#", ""),
-            OutputKind::Svg | OutputKind::Page | OutputKind::AnswerKey { .. } => ("<!--", " -->"),
-            OutputKind::Text(_) | OutputKind::Trace => return text.into(),
-        };
-        let checksum = SipHasher24::new().hash(text.as_bytes()) as u32;
-        format!("{text}{start} synod {checksum:08x}{end}\n")
+        match self {
+            OutputKind::Mermaid => with_checksum(text, "%%", ""),
+            OutputKind::Script => with_checksum(text, "#", ""),
+            OutputKind::Svg | OutputKind::Page | OutputKind::AnswerKey { .. } => markup_with_checksum(text),
+            OutputKind::Text(_) | OutputKind::Trace => text.into(),
+        }
     }
 
     fn has_marked(self, text: &str) -> bool {

@@ -1,9 +1,22 @@
 //! Helpers for text that users type and read: parsing numbers, escaping, joining, truncating and suggesting words.
 
+use siphasher::sip::SipHasher24;
 use std::borrow::Cow;
 
 /// Begins and ends a code block in Markdown.
 pub(crate) const FENCE: &str = "```";
+
+/// Ends a text with a comment between `start` and `end`, by which synod later knows it as its own output. The comment
+/// has a checksum, so that it no longer counts once the user has edited the text.
+pub(crate) fn with_checksum(text: &str, start: &str, end: &str) -> String {
+    let checksum = SipHasher24::new().hash(text.as_bytes()) as u32;
+    format!("{text}{start} synod {checksum:08x}{end}\n")
+}
+
+/// Like [`with_checksum`], for SVG or HTML.
+pub(crate) fn markup_with_checksum(text: &str) -> String {
+    with_checksum(text, "<!--", " -->")
+}
 
 /// Parses an unsigned decimal integer that consists only of digits.
 pub fn parse_number(text: &str) -> Option<u64> {

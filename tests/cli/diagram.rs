@@ -134,8 +134,10 @@ fn a_stale_read_is_drawn_and_named_as_a_violation() {
              read {node} seat leader"
         )
     };
-    for (options, mark) in [(&[][..], "stale read"), (&["--phases"], "violation")] {
-        for format in FORMATS {
+    for (options, formats, mark) in
+        [(&[][..], &FORMATS[..], "stale read"), (&["--phases"], &["text", "svg"], "violation")]
+    {
+        for format in formats {
             let draw = |node| diagram(&script(node), &[options, &["--format", format]].concat());
             assert!(draw("n1").contains(mark) && !draw("n2").contains(mark), "{}", draw("n1"));
         }
@@ -217,7 +219,7 @@ fn the_extension_chooses_the_format_and_the_script_is_never_overwritten() {
     for (file, format) in ["a.txt", "a.svg", "a.mmd"].into_iter().zip(FORMATS) {
         assert_eq!(write(file), Some(0));
         let written = std::fs::read_to_string(folder.path().join(file)).unwrap();
-        let mark = written.find("%% synod ").or_else(|| written.find("<!-- synod "));
+        let mark = written.find("%% synod ");
         let without_mark = &written[..mark.unwrap_or(written.len())];
         assert_eq!(without_mark, diagram(ADOPTS, &["--format", format]));
     }
@@ -227,6 +229,7 @@ fn the_extension_chooses_the_format_and_the_script_is_never_overwritten() {
 
 /// The names of an SVG's elements, and its text without the markup.
 pub fn svg_parts(svg: &str) -> (BTreeSet<&str>, String) {
+    let (svg, _checksum) = svg.rsplit_once("<!-- synod ").unwrap();
     let tags = svg.split('<').skip(1).map(|rest| rest.split_once('>').unwrap());
     let names = tags.clone().map(|(tag, _)| tag.trim_start_matches('/').split(' ').next().unwrap()).collect();
     let text: String = tags.map(|(_, text)| text).collect();

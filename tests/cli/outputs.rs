@@ -102,6 +102,12 @@ fn the_users_file_is_refused_whatever_its_name() {
 }
 
 #[test]
+fn a_drawing_that_was_printed_is_replaced() {
+    let printed = with_script().synod(&["diagram", "in.synod", "--phases", "--format", "svg"]).good();
+    assert!(replaces(OUTPUTS[2].0, "a.svg", &printed));
+}
+
+#[test]
 fn an_empty_file_is_replaced() {
     for (line, _) in OUTPUTS.thin(3) {
         assert!(replaces(line, "empty.py", ""), "{line}");

@@ -8,6 +8,7 @@ use crate::session::Session;
 use crate::storage::files::{self, AtomicFile, Kind};
 use crate::storage::journal::complete_lines;
 use crate::teaching::lesson::template;
+use crate::util::text::markup_with_checksum;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
@@ -55,7 +56,7 @@ pub fn run(
 /// The run in the format that the extension of the file asks for.
 fn render(session: &Session, path: &Path, catalog: &MessageCatalog) -> String {
     if Format::of_file(path) == Format::Svg {
-        Export { format: Format::Svg, ..Export::default() }.write(session, catalog)
+        markup_with_checksum(&Export { format: Format::Svg, ..Export::default() }.write(session, catalog))
     } else if path.extension().is_some_and(|extension| extension == "toml") {
         let lesson_id = path.file_stem().unwrap_or_default().to_string_lossy();
         template::of_run(session, &lesson_id, catalog)
