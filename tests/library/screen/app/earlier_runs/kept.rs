@@ -286,6 +286,21 @@ fn the_list_has_fifty_runs_of_the_newest_two_hundred_journals_and_says_where_old
 }
 
 #[test]
+fn runs_from_lessons_do_not_push_the_users_own_out_of_the_list() {
+    let folder = tempfile::tempdir().unwrap();
+    let side: Vec<_> = (0..51).map(|seed| (format!("side-{}.synod", 100 - seed), paxos_run(seed))).collect();
+    let mut journals: Vec<_> = side.iter().map(|(name, text)| (&**name, &**text)).collect();
+    journals.push(("lab-21.synod", "cluster raft format=5\ncrash n1\n"));
+    write_journals(folder.path(), &journals);
+
+    let mut app = start(folder.path());
+    open(&mut app, &["more", "earlier-runs"]);
+    press_without_frames(&mut app, "end ↑");
+    assert!(screen(&mut app, WIDE).contains("Raft"));
+    assert_eq!(app.home.items(app.language).len(), 50 + 1 + 1);
+}
+
+#[test]
 fn continued_copies_are_needed_least_and_then_the_oldest_runs() {
     let folder = tempfile::tempdir().unwrap();
     let replaced = String::from("cluster raft format=5\ncrash n1\n");
