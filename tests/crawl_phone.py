@@ -62,6 +62,20 @@ def narrow_phone_sideways(reader: Reader) -> None:
             assert reader.browser.run("textArea.clientHeight") >= 60, (size, address)
 
 
+def upright_phone_with_its_keyboard(reader: Reader) -> None:
+    """The keyboard leaves a window that is wider than high, in which the picture keeps the whole width."""
+    small_phone(reader, WRITE, (360, 310))
+    assert reader.browser.run("canvas.getBoundingClientRect().width") > 300
+
+
+def list_of_bugs_leads_home(reader: Reader) -> None:
+    """The home screen has opened it, so its first button leads back there."""
+    thumb = Thumb(reader)
+    thumb.tap(r"break-\d+")
+    thumb.tap("close")
+    assert thumb.now["screen"] == "home"
+
+
 def move_is_explained_in_view(reader: Reader) -> None:
     """After a move in an exercise, its explanation needs no scrolling."""
     exercises = ["raft-replicate/thief", "kill-a-leader/successor", "paxos-four-messages/every-value", "empty-disk/thief"]
@@ -179,5 +193,5 @@ def pointer_crosses_a_menu(reader: Reader) -> None:
 
 TESTS: list[Callable[[Reader], None]] = [
     tapped_message_stays, narrow_phone_sideways, move_is_explained_in_view, practice_on_a_small_phone, back_closes_a_menu,
-    named_button_exists, pointer_crosses_a_menu,
+    named_button_exists, pointer_crosses_a_menu, upright_phone_with_its_keyboard, list_of_bugs_leads_home,
 ]

@@ -213,11 +213,16 @@ impl LabRun {
         captions.conclude(self.cache.moment);
         let has_text = captions.passages.iter().any(|passage| !passage.text.is_empty());
         if has_text {
-            let pauses = captions.passages.iter().filter(|passage| passage.is_pause);
-            self.pause_at(pauses.map(|passage| passage.last));
-            self.phases.captions = Some(Arc::new(captions));
+            self.replace_captions(Some(Arc::new(captions)));
         }
         has_text
+    }
+
+    /// Shows these captions, with their pauses.
+    pub(crate) fn replace_captions(&mut self, captions: Option<Arc<Captions>>) {
+        let passages = captions.iter().flat_map(|captions| &captions.passages);
+        self.pause_at(passages.filter(|passage| passage.is_pause).map(|passage| passage.last));
+        self.phases.captions = captions;
     }
 
     /// Hides the verdicts at these moments.

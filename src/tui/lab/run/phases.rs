@@ -4,7 +4,7 @@ use super::captions::Captions;
 use super::narration::KeyNarration;
 use crate::sim::Step;
 use crate::sim::history::MomentId;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 /// A phase that `→` has played.
@@ -35,7 +35,7 @@ pub struct Phases {
     pub situation: Option<OpenSituation>,
     pub(crate) captions: Option<Arc<Captions>>,
     /// The moments at which a script pauses for a question.
-    pub(crate) pauses: Vec<MomentId>,
+    pub(crate) pauses: BTreeSet<MomentId>,
     /// The moment at which `→` last found that waiting would change nothing.
     pub(crate) idle_at: Option<MomentId>,
 }

@@ -91,7 +91,7 @@ fn the_footer_does_not_say_that_the_network_menu_heals() {
 
 #[test]
 fn the_footer_names_the_selected_node() {
-    for (keys, expected) in [("3", "k kill n3"), ("3 k", "k kill n3"), ("→ k", "k drop")] {
+    for (keys, expected) in [("3", "k kill n3"), ("3 k", "k kill n3"), ("→ k", "k discard")] {
         let footer = footer_cells(&home_lab("raft", keys), NARROW).concat();
         assert!(footer.contains(expected), "{footer}");
     }

@@ -121,7 +121,7 @@ fn an_exercise_opens_with_its_leader_and_a_second_k_drops_its_messages() {
     assert_eq!((selected_node(&state), moves(&state)), (node(3), 1));
 
     let mut state = keys("@kill-a-leader/successor 5 t k");
-    assert!(footer(&mut state, NORMAL).contains("k drop"));
+    assert!(footer(&mut state, NORMAL).contains("k discard"));
     play(&mut state, "k");
     assert_eq!(page(&state).runner.facts().down().to_string(), "n5");
     assert!(page(&state).deliverable().all(|message| message.from != node(5)));
@@ -207,9 +207,12 @@ fn esc_returns_from_a_bug_to_its_row_in_the_list_and_from_there_home() {
 
 #[test]
 fn a_page_says_when_a_key_of_the_lab_works() {
-    for (pressed, answer) in
-        [("k", "notice.key-of-turn-or-lab"), ("a", "notice.key-of-lab"), ("z", "notice.unknown-key")]
-    {
+    for (pressed, answer) in [
+        ("k", "notice.key-of-turn-or-lab"),
+        ("a", "notice.key-of-lab"),
+        ("H", "notice.key-of-turn"),
+        ("z", "notice.unknown-key"),
+    ] {
         let state = keys(&format!("@kill-a-leader {pressed}"));
         assert_eq!(state.notice.as_ref().unwrap().key, answer);
     }

@@ -132,7 +132,9 @@ fn a_pause_for_a_question_hides_the_verdicts_also_after_a_reload() {
     let folder = tempfile::tempdir().unwrap();
     let mut reloaded = App(home(&folder));
     SavedTabState::of(&app, true).restore(&mut reloaded);
-    for app in [&mut app, &mut reloaded] {
+    let mut after_demo = open(&format!("{script}show logs"));
+    press(&mut after_demo, "b g p u");
+    for app in [&mut app, &mut reloaded, &mut after_demo] {
         let seen = screen_prose(app, (120, 36));
         assert!(
             seen.contains("Can it still commit?") && !seen.contains("never") && !seen.contains('✗'),
