@@ -15,12 +15,6 @@ pub(crate) struct NamedNodeGroup {
     pub name: TranslatedPhrase,
 }
 
-impl NamedNodeGroup {
-    pub fn name(&self, catalog: &MessageCatalog) -> &str {
-        self.name.get(catalog)
-    }
-}
-
 /// What a board shows besides the cluster.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct BoardNotes {
@@ -101,7 +95,7 @@ impl BoardNotes {
         lines.extend(self.is_timer_bug_masked.then(|| catalog.get("versus.timeouts-copied").into()));
         lines.extend(self.card_labels.iter().map(|(node, text)| format!("{node}: {}", text.get(catalog))));
         for group in &self.groups {
-            let name = String::from(group.name(catalog));
+            let name = String::from(group.name.get(catalog));
             let nodes = join(group.nodes.iter(), &catalog.comma());
             lines.push(catalog.fill("board.group", &[("name", name.into()), ("nodes", nodes.into())]));
         }

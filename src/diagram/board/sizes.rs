@@ -117,7 +117,7 @@ pub(crate) struct BoardSizes<'a> {
     /// The table of the first state, which has the timers that the cards show.
     table: NodeTable,
     catalog: &'a MessageCatalog,
-    has_table: bool,
+    pub has_table: bool,
     pub(super) nodes: NodeSet,
     pub(super) tracker_rows: u16,
     /// Whether the state that is shown has a round. Otherwise the tracker only keeps its place.
@@ -260,10 +260,6 @@ impl<'a> BoardSizes<'a> {
         self.has_clients |= other.has_clients;
         self.has_overlap |= other.has_overlap;
         self.has_observations |= other.has_observations;
-    }
-
-    pub fn has_table(&self) -> bool {
-        self.has_table
     }
 
     /// Whether a table could show what the cards have no room for.

@@ -118,7 +118,7 @@ pub(super) fn fill(
             headings.push(TableColumn { label_key: field.why_name, index });
         }
 
-        let shows_commits = is_list && show.fields_at(DiagramPosition::CommitMark).next().is_some();
+        let shows_commits = is_list && show.shows(DiagramPosition::CommitMark);
         for ((card, node), row) in cards.iter_mut().zip(nodes).zip(rows) {
             if row.len() == 0 {
                 continue;

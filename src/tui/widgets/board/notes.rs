@@ -70,11 +70,11 @@ pub(super) fn draw_groups(painter: &mut Painter<'_>, layout: &BoardLayout, notes
     let area = to_rect(layout.node_groups);
     let nodes_width: usize = layout.nodes.iter().map(|node| width(&format!("[{node}]"))).sum();
     let room = usize::from(area.inner(SIDE_MARGINS).width).saturating_sub(nodes_width + 1);
-    let name_width = widest(notes.groups.iter().map(|group| group.name(catalog))).min(room);
+    let name_width = widest(notes.groups.iter().map(|group| group.name.get(catalog))).min(room);
     let overlap = notes.describe_group_overlap(catalog).filter(|text| name_width + 2 + width(text) <= room);
 
     for (group, row) in notes.groups.iter().zip(area.rows()) {
-        let mut spans = vec![(pad(group.name(catalog), name_width, theme.glyphs.more) + " ", theme.text)];
+        let mut spans = vec![(pad(group.name.get(catalog), name_width, theme.glyphs.more) + " ", theme.text)];
         for node in layout.nodes.iter() {
             let name = format!(" {node} ");
             spans.push(if notes.group_overlap().contains(node) {
