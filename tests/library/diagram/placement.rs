@@ -76,5 +76,6 @@ fn lost_messages_are_visible() {
     let from = history.path(history.cursor()).len() - 1;
     let animation = Animation::between(history, from, history.cursor(), &show(&run, &["role", "log"]));
     assert!(moments(&animation).any(|shot| shot.flying.iter().any(|(moved, _)| moved.lost)));
-    assert_eq!(animation.frame_at(animation.duration_ms()).just_lost.len(), 1, "it stays to be seen");
+    let ended = animation.messages_ended_by(animation.duration_ms());
+    assert_eq!(ended.iter().filter(|moved| moved.lost).count(), 1, "it stays to be seen");
 }
