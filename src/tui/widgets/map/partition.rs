@@ -9,10 +9,9 @@
 use super::lines::{Dot, LineCanvas, LineSet, Stroke, dots_between};
 use super::{Map, Seat};
 use crate::diagram::contents::group_of;
-use crate::diagram::placement::Placement;
 use crate::model::overview::NodeTable;
 use crate::model::{NodeId, NodeSet, UiText};
-use crate::tui::widgets::paint::{Wording, to_area};
+use crate::tui::widgets::paint::Wording;
 use ratatui::layout::{Position, Rect};
 use ratatui::style::Style;
 
@@ -220,17 +219,43 @@ fn angle(card_area: &Seat, center: Dot) -> f32 {
     (f32::from(middle.y) - f32::from(center.y)).atan2(f32::from(middle.x) - f32::from(center.x))
 }
 
-/// A straight line between two groups, if their cards leave room for one.
-fn straight_border(groups: &[NodeSet], card_areas: &[Seat]) -> Option<Border> {
+/// A straight line through the widest gap between two groups, if their cards leave room for one.
+fn straight_border(groups: &[NodeSet], seats: &[Seat]) -> Option<Border> {
     let [_, second] = groups else { return None };
-    let card_areas = card_areas.iter().map(|card_area| (card_area.node, to_area(card_area.area))).collect();
-    let (gap, (across, down), offset) =
-        Placement { card_areas, ..Placement::default() }.partition_gap(*second);
-    if gap < MIN_GAP {
-        return None;
+
+    // Of the directions all around the circle, the first one with the widest gap is kept.
+    let mut border = None;
+    let mut widest = f32::MIN;
+    for degrees in (0..360).step_by(2) {
+        let (across, down) = (degrees as f32).to_radians().sin_cos();
+        let (start, end) = gap_along(seats, *second, (across, down));
+        if end - start > widest {
+            widest = end - start;
+            // A column is two dots wide, so the sum is the middle of the gap in dots.
+            border = Some(Border::Straight { across, down, offset: start + end });
+        }
     }
-    // A column is two dots wide.
-    Some(Border::Straight { across, down, offset: 2.0 * offset })
+    border.filter(|_| widest >= MIN_GAP)
+}
+
+/// The gap in one direction: where the other cards end, and where those of the group begin. The unit is the column, and
+/// a row is as high as two of those.
+fn gap_along(seats: &[Seat], group: NodeSet, (across, down): (f32, f32)) -> (f32, f32) {
+    let mut end_of_others = f32::MIN;
+    let mut start_of_group = f32::MAX;
+    for Seat { node, area } in seats {
+        let (left, right) = (f32::from(area.left()), f32::from(area.right()));
+        let (top, bottom) = (2.0 * f32::from(area.top()), 2.0 * f32::from(area.bottom()));
+        let center = ((left + right) * across + (top + bottom) * down) / 2.0;
+        let half_width = ((right - left) * across.abs() + (bottom - top) * down.abs()) / 2.0;
+
+        if group.contains(*node) {
+            start_of_group = start_of_group.min(center - half_width);
+        } else {
+            end_of_others = end_of_others.max(center + half_width);
+        }
+    }
+    (end_of_others, start_of_group)
 }
 
 /// The name of the group with this index.

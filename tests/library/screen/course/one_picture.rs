@@ -6,7 +6,6 @@ use crate::screen::driver::press;
 use crate::screen::harness::written_row;
 use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
-use synod::diagram::placement::Arrangement;
 use synod::i18n::Language;
 use synod::teaching::lesson::runner::Page;
 use synod::teaching::lesson::{Lesson, lesson, library};
@@ -113,9 +112,8 @@ fn the_cards_keep_their_style_and_their_columns_throughout_a_lesson() {
 
                 let columns: Vec<u16> =
                     stage.card_areas.iter().map(|(_, card_area)| card_area.column).collect();
-                let place = (stage.arrangement == Arrangement::Ring, columns);
-                let first = places.entry(stage.card_areas.len()).or_insert(place.clone());
-                assert_eq!(*first, place, "{} {task} at {size:?}", card.id);
+                let first = places.entry(stage.card_areas.len()).or_insert(columns.clone());
+                assert_eq!(*first, columns, "{} {task} at {size:?}", card.id);
             }
         }
     }

@@ -9,7 +9,6 @@ use ratatui::buffer::Buffer;
 use synod::diagram::Diagram;
 use synod::diagram::areas::Area;
 use synod::diagram::contents::Card;
-use synod::diagram::placement::Arrangement;
 use synod::i18n::{Language, MessageCatalog};
 use synod::model::overview::NodeTable;
 use synod::model::overview::StateColumn;
@@ -151,7 +150,7 @@ fn missing_named_parts(screen: &LessonScreen, buffer: &Buffer) -> Vec<String> {
     let has = |marks: &[char]| picture.iter().any(|row| row.contains(marks));
     let parts = [
         (["topline", "最上面一行"], picture.first().is_some_and(|row| row.contains('▸'))),
-        (["thetable", "表格"], layout.diagrams.iter().any(|stage| stage.arrangement == Arrangement::Rows)),
+        (["thetable", "表格"], layout.diagrams.iter().any(|stage| stage.has_table)),
         (["clientrow", "“客户端”"], false),
         (["thearrows", "箭头"], has(&['●'])),
         (["checkmark", "对勾"], has(&['✓'])),
