@@ -126,12 +126,12 @@ impl Sequence {
 /// Replays the steps that rows describe. Rows that are read in order need no jump.
 pub(crate) struct RowReader<'a> {
     history: &'a History,
-    accounts: StepDescriber<'a>,
+    describer: StepDescriber<'a>,
 }
 
 impl<'a> RowReader<'a> {
     pub fn new(history: &'a History) -> RowReader<'a> {
-        RowReader { history, accounts: StepDescriber::new(history) }
+        RowReader { history, describer: StepDescriber::new(history) }
     }
 }
 
@@ -149,7 +149,7 @@ impl Row {
             return Some(Row::of_heartbeats(span, down_nodes, &timeline, catalog));
         }
 
-        let description = reader.accounts.describe(timeline.moment_id(span.last)?)?;
+        let description = reader.describer.describe(timeline.moment_id(span.last)?)?;
         let step = &description.step;
         let event = RowEvent::of(step, span, down_nodes);
 

@@ -18,7 +18,7 @@ const MAX_SUBJECT_WIDTH: usize = 14;
 pub struct ShownClient {
     /// The card of the node that has received the request.
     pub node_card_area: Rect,
-    /// The command.
+    /// The request as the learner reads it.
     pub command: String,
     /// What the client knows.
     pub outcome: String,

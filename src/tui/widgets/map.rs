@@ -1,6 +1,6 @@
 //! The map that goes with a node table, in the lab and on the board of a lesson.
 //!
-//! The map is a small picture of the cluster. Each node is a box, its *card*, which has a fixed area. A *spot*
+//! The map is a small picture of the cluster. Each node is a box, its *card*, which has a fixed area, its *seat*. A *spot*
 //! is an area of one row in which a label could go.
 //!
 //! A card shows a node's state by its shape ([`cards`]). A line is drawn only while a message travels on it
@@ -72,7 +72,7 @@ pub struct MessageLabel {
     pub area: Rect,
 }
 
-/// The area of a node's card.
+/// A node, with the area of its card.
 #[derive(Clone, Copy, Debug)]
 struct Seat {
     node: NodeId,
@@ -99,16 +99,16 @@ pub fn draw(
     scene: &MapScene<'_>,
 ) -> Vec<MessageLabel> {
     let area = to_rect(area).intersection(painter.buffer.area);
-    let card_areas: Vec<Seat> =
-        card_areas.iter().map(|(node, card_area)| Seat { node: *node, area: to_rect(*card_area) }).collect();
+    let seats: Vec<Seat> =
+        card_areas.iter().map(|&(node, area)| Seat { node, area: to_rect(area) }).collect();
     let mut map = Map {
-        partition: Partition::of(&scene.diagram.partition_groups, &card_areas),
-        occupied: card_areas.iter().map(|card_area| card_area.area).collect(),
+        partition: Partition::of(&scene.diagram.partition_groups, &seats),
+        occupied: seats.iter().map(|seat| seat.area).collect(),
         lines: LineCanvas::new(area),
         painter,
         scene,
         area,
-        seats: card_areas,
+        seats,
     };
 
     let links = map.links_in_use();
@@ -117,10 +117,10 @@ pub fn draw(
     map.draw_partition();
     map.lines.render(map.painter);
 
-    for card_area in &map.seats {
-        let letter = map.partition.as_ref().and_then(|partition| partition.letter(card_area.node));
-        cards::draw(map.painter, scene, card_area.node, card_area.area.intersection(area), letter);
-        map.painter.register_click(card_area.area, Some(UiCommand::SelectNode(card_area.node)));
+    for seat in &map.seats {
+        let letter = map.partition.as_ref().and_then(|partition| partition.letter(seat.node));
+        cards::draw(map.painter, scene, seat.node, seat.area.intersection(area), letter);
+        map.painter.register_click(seat.area, Some(UiCommand::SelectNode(seat.node)));
     }
 
     // Where room is short, what is labeled first gets it.
@@ -136,14 +136,14 @@ pub fn draw(
 
 impl Map<'_, '_> {
     fn seat(&self, node: NodeId) -> Option<Rect> {
-        self.seats.iter().find(|card_area| card_area.node == node).map(|card_area| card_area.area)
+        self.seats.iter().find(|seat| seat.node == node).map(|seat| seat.area)
     }
 
     /// The dots between two cards that no card hides, from the first card to the second.
     fn path(&self, from: NodeId, to: NodeId) -> Vec<Dot> {
         let (Some(start), Some(end)) = (self.seat(from), self.seat(to)) else { return Vec::new() };
         let mut dots = lines::dots_between(Dot::middle_of(start), Dot::middle_of(end));
-        dots.retain(|dot| self.seats.iter().all(|card_area| !card_area.area.contains(dot.cell())));
+        dots.retain(|dot| self.seats.iter().all(|seat| !seat.area.contains(dot.cell())));
         dots
     }
 

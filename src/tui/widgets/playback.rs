@@ -22,10 +22,10 @@ impl Playback {
         self.time = Duration::from_millis(self.animation.duration_ms());
     }
 
-    /// The diagram at the start of the animation, and the one after each of its rounds.
+    /// The diagram at the start of the animation, and the one after each of its waves.
     pub(crate) fn diagrams(&self) -> Vec<&Diagram> {
         let mut diagrams = vec![&self.animation.first_diagram];
-        diagrams.extend(self.animation.waves.iter().map(|round| &round.diagram));
+        diagrams.extend(self.animation.waves.iter().map(|wave| &wave.diagram));
         diagrams
     }
 

@@ -85,9 +85,9 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, rows: &[SheetRow], hue: NodeH
     }
 }
 
-fn has_background(tone: TextRole) -> bool {
+fn has_background(role: TextRole) -> bool {
     matches!(
-        tone,
+        role,
         TextRole::OpenOption { .. }
             | TextRole::Answer { .. }
             | TextRole::CorrectOption
@@ -95,8 +95,8 @@ fn has_background(tone: TextRole) -> bool {
     )
 }
 
-fn row_style(tone: TextRole, theme: Theme) -> Style {
-    match tone {
+fn row_style(role: TextRole, theme: Theme) -> Style {
+    match role {
         TextRole::Important | TextRole::NewRule => theme.strong,
         TextRole::Conclusion
         | TextRole::Explanation

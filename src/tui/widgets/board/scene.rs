@@ -17,7 +17,7 @@ pub(crate) struct Scene<'a> {
     pub past_messages: Vec<&'a AnimatedMessage>,
     /// The selected node, if the task needs one.
     pub selected_node: Option<NodeId>,
-    /// The selected message.
+    /// The number of the selected message.
     pub selected_message: Option<u64>,
     /// The order of the messages in flight. If it is empty, they are in the order sent.
     pub message_order: Vec<MessageId>,

@@ -3,8 +3,8 @@
 //! A message that cannot arrive is faint, and its line ends with a cross at the partition. Where a label has no room,
 //! an arrow on the line shows the direction. While messages move, each is a dot, and its label follows it.
 //!
-//! A *card* is the box of a node, and a *spot* an area in which a label could go. Room is short, so each label has
-//! several forms, such as `Append(t2, x=1) →` and `Append →`, and the longest one that finds a spot is drawn.
+//! Room is short, so each label has several forms, such as `Append(t2, x=1) →` and `Append →`, and the longest one that
+//! finds a spot is drawn.
 
 use super::lines::{Dot, LineSet, Stroke};
 use super::{Map, MessageLabel, MovingMessage, cells_around};

@@ -2,9 +2,6 @@
 //!
 //! Nodes never move. The line is straight if one fits between the cards, and otherwise keeps the same distance from the
 //! cards on both sides. If the members of a group are not neighbors on the ring, the cards have letters instead.
-//!
-//! A *card* is the box of a node. Lines are made of Braille *dots*, of which a cell
-//! has two across and four down. A *spot* is an area of one row in which a label could go.
 
 use super::lines::{Dot, LineCanvas, LineSet, Stroke, dots_between};
 use super::{Map, Seat};
@@ -56,17 +53,17 @@ impl GroupedCard {
 
 impl Partition {
     /// The partition into these groups; `None` if there is only one.
-    pub(super) fn of(groups: &[NodeSet], card_areas: &[Seat]) -> Option<Partition> {
+    pub(super) fn of(groups: &[NodeSet], seats: &[Seat]) -> Option<Partition> {
         if groups.len() < 2 {
             return None;
         }
         let mut partition = Partition { groups: groups.to_vec(), border: Border::Letters };
-        if let Some(straight) = straight_border(groups, card_areas) {
+        if let Some(straight) = straight_border(groups, seats) {
             partition.border = straight;
-        } else if partition.groups_are_neighbors(card_areas) {
-            let cards = card_areas.iter().map(|card_area| partition.grouped_card(card_area)).collect();
+        } else if partition.groups_are_neighbors(seats) {
+            let cards = seats.iter().map(|seat| partition.grouped_card(seat)).collect();
             partition.border = Border::Nearest(cards);
-            if partition.divides_a_group(card_areas) {
+            if partition.divides_a_group(seats) {
                 partition.border = Border::Letters;
             }
         }
@@ -75,38 +72,36 @@ impl Partition {
 
     /// Whether the line runs between a card and the nearest one of its own group. In a flat ring, a line around one
     /// card can leave the map, and then looks like two walls between the others.
-    fn divides_a_group(&self, card_areas: &[Seat]) -> bool {
-        card_areas.iter().any(|card_area| {
-            let group = group_of(&self.groups, card_area.node);
-            let mates = card_areas
-                .iter()
-                .filter(|other| other.node != card_area.node && group_of(&self.groups, other.node) == group);
-            let paths =
-                mates.map(|mate| dots_between(Dot::middle_of(card_area.area), Dot::middle_of(mate.area)));
-            paths.min_by_key(Vec::len).is_some_and(|path| self.crossing(&path, card_area.node).is_some())
+    fn divides_a_group(&self, seats: &[Seat]) -> bool {
+        seats.iter().any(|seat| {
+            let group = group_of(&self.groups, seat.node);
+            let mates =
+                seats.iter().filter(|other| other.node != seat.node && group_of(&self.groups, other.node) == group);
+            let paths = mates.map(|mate| dots_between(Dot::middle_of(seat.area), Dot::middle_of(mate.area)));
+            paths.min_by_key(Vec::len).is_some_and(|path| self.crossing(&path, seat.node).is_some())
         })
     }
 
-    fn grouped_card(&self, card_area: &Seat) -> GroupedCard {
-        let end = Dot::corner_of(Position::new(card_area.area.right(), card_area.area.bottom()));
+    fn grouped_card(&self, seat: &Seat) -> GroupedCard {
+        let end = Dot::corner_of(Position::new(seat.area.right(), seat.area.bottom()));
         GroupedCard {
-            group: group_of(&self.groups, card_area.node),
-            first: Dot::corner_of(card_area.area.as_position()),
+            group: group_of(&self.groups, seat.node),
+            first: Dot::corner_of(seat.area.as_position()),
             last: Dot { x: end.x - 1, y: end.y - 1 },
         }
     }
 
     /// Whether each group is one stretch of the ring. Then a walk around the ring enters each group exactly once.
-    fn groups_are_neighbors(&self, card_areas: &[Seat]) -> bool {
+    fn groups_are_neighbors(&self, seats: &[Seat]) -> bool {
         let all_cards =
-            card_areas.iter().map(|card_area| card_area.area).reduce(Rect::union).unwrap_or_default();
+            seats.iter().map(|seat| seat.area).reduce(Rect::union).unwrap_or_default();
         let center = Dot::middle_of(all_cards);
-        let mut ring = card_areas.to_vec();
+        let mut ring = seats.to_vec();
         ring.sort_by(|a, b| angle(a, center).total_cmp(&angle(b, center)));
 
         let neighbors = ring.iter().zip(ring.iter().cycle().skip(1));
-        let changes = neighbors.filter(|(card_area, next)| {
-            group_of(&self.groups, card_area.node) != group_of(&self.groups, next.node)
+        let changes = neighbors.filter(|(seat, next)| {
+            group_of(&self.groups, seat.node) != group_of(&self.groups, next.node)
         });
         changes.count() == self.groups.len()
     }
@@ -214,8 +209,8 @@ impl Partition {
 }
 
 /// The direction of a card from the center of the ring, in radians.
-fn angle(card_area: &Seat, center: Dot) -> f32 {
-    let middle = Dot::middle_of(card_area.area);
+fn angle(seat: &Seat, center: Dot) -> f32 {
+    let middle = Dot::middle_of(seat.area);
     (f32::from(middle.y) - f32::from(center.y)).atan2(f32::from(middle.x) - f32::from(center.x))
 }
 
@@ -317,11 +312,11 @@ impl Map<'_, '_> {
     /// The lines that a message could travel on. A label that keeps off them need not move when messages come and go.
     fn every_link(&self) -> LineCanvas {
         let mut lines = LineCanvas::new(self.area);
-        for (index, card_area) in self.seats.iter().enumerate() {
+        for (index, seat) in self.seats.iter().enumerate() {
             for other in &self.seats[..index] {
-                let line_id = LineSet::link(card_area.node, other.node);
+                let line_id = LineSet::link(seat.node, other.node);
                 let stroke = Stroke { line_id, style: Style::new(), is_dotted: false, ascii: ' ' };
-                lines.draw(&self.path(card_area.node, other.node), stroke);
+                lines.draw(&self.path(seat.node, other.node), stroke);
             }
         }
         lines

@@ -119,9 +119,7 @@ pub fn from_sheet_item(item: SheetItem, catalog: &MessageCatalog) -> Option<Item
         TextRole::EarlierText | TextRole::OtherOption => (Look::Dim, ""),
         TextRole::Conclusion => (Look::Conclusion, ""),
         TextRole::Hint => (Look::Hint, ""),
-        TextRole::Condition { is_met: met } => {
-            (Look::Plain, if met { UNICODE.yes } else { UNICODE.follower })
-        }
+        TextRole::Condition { is_met } => (Look::Plain, if is_met { UNICODE.yes } else { UNICODE.follower }),
         TextRole::NewRule => (Look::Strong, UNICODE.star),
         TextRole::ConditionNoLongerMet => (Look::Plain, UNICODE.no),
         TextRole::Answer { is_correct: false } => (Look::Wrong, UNICODE.no),
