@@ -70,12 +70,10 @@ impl Export {
     }
 
     fn write_sequence(&self, history: &History, catalog: &MessageCatalog) -> String {
-        let sequence = match self.steps.clone() {
-            Some(steps) => Sequence::of_steps(history, steps, catalog),
-            None => Sequence::of(history, catalog),
-        };
+        let steps = self.steps.clone().unwrap_or(1..=u64::MAX);
+        let sequence = Sequence::of_steps(history, steps, catalog);
         match self.format {
-            Format::Text => sequence.text(self.ascii, catalog),
+            Format::Text => sequence.wrapped_text(None, self.ascii, catalog),
             Format::Svg => sequence.svg(catalog),
             Format::Mermaid => sequence.mermaid(),
         }

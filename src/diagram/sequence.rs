@@ -97,11 +97,6 @@ pub(crate) enum NodeEvent {
 }
 
 impl Sequence {
-    /// The whole run up to the current step.
-    pub fn of(history: &History, catalog: &MessageCatalog) -> Sequence {
-        Sequence::of_steps(history, 1..=u64::MAX, catalog)
-    }
-
     /// These steps of the path to the current one, and the messages in flight after them.
     pub fn of_steps(history: &History, steps: RangeInclusive<u64>, catalog: &MessageCatalog) -> Sequence {
         let timeline = Timeline::of(history);
@@ -198,19 +193,12 @@ impl Row {
     pub fn in_flight(flight: &AnyInFlight, facts: &Facts, catalog: &MessageCatalog) -> Row {
         let catalog = &catalog.without_detail();
         let message = &*flight.message;
-        Row {
-            steps: None,
-            event: RowEvent::Message(Arrow::of(message, Fate::InFlight)),
-            down_nodes: facts.down(),
-            hue: label::hue(message),
-            label: label::of_message(message, catalog),
-            result: result::in_flight(flight, facts, catalog),
-            short_result: None,
-            tone: Tone::Neutral,
-        }
+        let event = RowEvent::Message(Arrow::of(message, Fate::InFlight));
+        let row = Row::pending(event, result::in_flight(flight, facts, catalog), facts);
+        Row { hue: label::hue(message), label: label::of_message(message, catalog), ..row }
     }
 
-    /// An event other than a delivery that has not happened yet.
+    /// An event that has not happened yet.
     pub fn pending(event: RowEvent, text: String, facts: &Facts) -> Row {
         Row {
             steps: None,

@@ -102,7 +102,7 @@ impl Symbol {
     }
 }
 
-/// How an arrow between two lanes is drawn.
+/// How an arrow is drawn.
 struct ArrowStyle {
     line: Symbol,
     tip: Symbol,
@@ -182,17 +182,12 @@ impl Lanes {
     fn draw_arrow(self, cells: &mut [Symbol], arrow: Arrow, is_sender_down: bool) {
         let from = self.column(arrow.from);
         let to = self.column(arrow.to);
+        let style = ArrowStyle::of(arrow);
         if from == to {
-            cells[from] = match arrow.fate {
-                Fate::Delivered | Fate::DeliveredLate | Fate::InFlight => Symbol::ToSelf,
-                Fate::Dropped => Symbol::Dropped,
-                Fate::Delayed | Fate::Released => Symbol::Delayed,
-                Fate::Duplicated => Symbol::Duplicated,
-            };
+            cells[from] = if style.reaches_receiver { Symbol::ToSelf } else { style.tip };
             return;
         }
 
-        let style = ArrowStyle::of(arrow);
         let shortfall = if style.reaches_receiver { 1 } else { (self.columns_per_lane * 2 / 5).max(1) };
         let tip = if to > from { to - shortfall } else { to + shortfall };
         for cell in cells.iter_mut().take(from.max(tip)).skip(from.min(tip) + 1) {

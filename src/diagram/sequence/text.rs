@@ -40,12 +40,8 @@ fn characters(symbols: &[Symbol], ascii: bool) -> String {
 }
 
 impl Sequence {
-    /// The diagram with its headings and its legend. Every line ends with a line break, and nothing is cut.
-    pub fn text(&self, ascii: bool, catalog: &MessageCatalog) -> String {
-        self.wrapped_text(None, ascii, catalog)
-    }
-
-    /// Like [`Self::text`], with the results wrapped to the width of a terminal.
+    /// The diagram with its headings and its legend. Every line ends with a line break, and nothing is cut. If the width
+    /// of a terminal is given, the results are wrapped to it.
     pub fn wrapped_text(&self, columns: Option<usize>, ascii: bool, catalog: &MessageCatalog) -> String {
         let name_width = self.lane_names.iter().map(|name| width(name)).max().unwrap_or(0);
         let mut lanes = Lanes::widely_spaced(self.lane_names.len());
