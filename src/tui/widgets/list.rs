@@ -14,6 +14,7 @@
 use super::frame::{SIDE_MARGINS, WINDOW_FRAME};
 use super::paint::{Painter, below, split_off_top, widest};
 use crate::tui::action::UiCommand;
+use crate::tui::theme::Theme;
 use crate::util::text_layout::{cut, pad, width, wrap};
 use ratatui::layout::Rect;
 
@@ -184,24 +185,32 @@ impl List {
 }
 
 impl HiddenItems {
-    /// Says in the lower edge of a window how many items are out of view, and on which side.
-    pub fn draw(self, painter: &mut Painter<'_>, window: Rect) {
-        let count = self.above + self.below;
-        if count == 0 {
-            return;
-        }
-        let (up, down) = painter.theme.glyphs.scroll;
+    pub fn count(self) -> usize {
+        self.above + self.below
+    }
+
+    /// An arrow for each side on which items are out of view.
+    pub fn arrows(self, theme: Theme) -> String {
+        let (up, down) = theme.glyphs.scroll;
         let above = if self.above > 0 { up } else { "" };
         let below = if self.below > 0 { down } else { "" };
-        let count = painter.catalog.fill("lanes.hidden", &[("count", count.into())]);
+        format!("{above}{below}")
+    }
 
+    /// Says between two blanks how many items are out of view, and on which side. `None` if there are none.
+    pub fn label(self, painter: &Painter<'_>) -> Option<String> {
+        if self.count() == 0 {
+            return None;
+        }
+        let count = painter.catalog.fill("lanes.hidden", &[("count", self.count().into())]);
+        Some(format!(" {} {count} ", self.arrows(painter.theme)))
+    }
+
+    /// Writes the label into the lower edge of a window.
+    pub fn draw(self, painter: &mut Painter<'_>, window: Rect) {
+        let Some(label) = self.label(painter) else { return };
         let edge = Rect { y: window.bottom() - 1, height: 1, ..window }.inner(SIDE_MARGINS);
-        painter.write(
-            edge.as_position(),
-            &format!(" {above}{below} {count} "),
-            edge.width,
-            painter.theme.strong,
-        );
+        painter.write(edge.as_position(), &label, edge.width, painter.theme.strong);
     }
 }
 

@@ -11,6 +11,7 @@
 //! before it, and [`observations`] after it. [`fitting`] decides what gives way in a long log. Below cards, ballots are
 //! drawn as [`bands`] instead.
 
+use super::list::HiddenItems;
 use super::paint::{self, Painter, Wording};
 use crate::i18n::MessageCatalog;
 use crate::model::overview::{NodeRow, NodeTable, StateCell, StateColumn, Tone};
@@ -19,7 +20,6 @@ use crate::tui::theme::Theme;
 use crate::util::text_layout::{cut, width};
 use ratatui::layout::Rect;
 use ratatui::style::Style;
-use std::ops::Range;
 
 pub mod bands;
 mod fitting;
@@ -190,7 +190,8 @@ impl<'a> TableView<'a> {
         }
 
         if rows.len() < nodes.len() {
-            draw_scroll_arrows(painter, area, first..first + rows.len(), nodes.len());
+            let hidden = HiddenItems { above: first, below: nodes.len() - first - rows.len() };
+            painter.write((area.x + 1, area.y), &hidden.arrows(painter.theme), 2, painter.theme.strong);
         } else if let Some(name) = self
             .table
             .grid
@@ -292,14 +293,6 @@ impl<'a> PlacedColumn<'a> {
         let is_pinned = view.highlighted_heading == Some(index);
         PlacedColumn { index, column, heading, cells, is_pinned, width: widest.max(column.min_width) + gap }
     }
-}
-
-/// Draws arrows above the names if some of the `node_count` nodes are out of view.
-fn draw_scroll_arrows(painter: &mut Painter<'_>, area: Rect, shown: Range<usize>, node_count: usize) {
-    let (up, down) = painter.theme.glyphs.scroll;
-    let above = if shown.start > 0 { up } else { "" };
-    let below = if shown.end < node_count { down } else { "" };
-    painter.write((area.x + 1, area.y), &format!("{above}{below}"), 2, painter.theme.strong);
 }
 
 /// Keeps the columns that fit into a width, preferring the earlier ones. Only pinned ones may use the grid's part.

@@ -40,18 +40,9 @@ impl Lanes<'_, '_> {
 
     /// Says at the right of a line how many messages are hidden, if any. Returns the rest of the line.
     pub(super) fn draw_hidden_count(&mut self, line: Rect, window: &VisibleRows<'_>) -> Rect {
-        if window.hidden() == 0 {
-            return line;
-        }
-        let theme = self.painter.theme;
-        let (up, down) = theme.glyphs.scroll;
-        let above = if window.hidden_above > 0 { up } else { "" };
-        let below = if window.hidden_below > 0 { down } else { "" };
-        let count = self.painter.catalog.fill("lanes.hidden", &[("count", window.hidden().into())]);
-
-        let text = format!(" {above}{below} {count} ");
+        let Some(text) = window.hidden.label(self.painter) else { return line };
         let rest = Rect { width: line.width.saturating_sub(width(&text) as u16), ..line };
-        self.write(rest.right(), line, &text, theme.strong);
+        self.write(rest.right(), line, &text, self.painter.theme.strong);
         rest
     }
 
