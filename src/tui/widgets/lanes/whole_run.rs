@@ -107,16 +107,7 @@ impl Lanes<'_, '_> {
     }
 
     fn draw_omission(&mut self, line: Rect, steps: usize) {
-        let theme = self.painter.theme;
-        let nodes = &self.scene.nodes;
-        let text = format!(" {} ", self.painter.catalog.fill("trail.omitted", &[("count", steps.into())]));
-
-        self.fill(
-            line,
-            self.lane(nodes[0])..self.lane(nodes[nodes.len() - 1]) + 1,
-            Symbol::Delayed,
-            theme.border,
-        );
-        self.write(line.x + line.width.saturating_sub(width(&text) as u16) / 2, line, &text, theme.dim);
+        let text = self.painter.catalog.fill("trail.omitted", &[("count", steps.into())]);
+        self.draw_across(line, Symbol::Delayed, &text, self.painter.theme.dim);
     }
 }
