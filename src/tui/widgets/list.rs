@@ -27,6 +27,7 @@ const DESCRIPTION_SHARE: usize = 4;
 /// The blanks between a label and its detail.
 const GAP: usize = 2;
 
+#[derive(Default)]
 pub(crate) struct ListItem {
     /// The heading above it, if it begins a group.
     pub heading: Option<String>,
@@ -44,16 +45,7 @@ pub(crate) struct ListItem {
 
 impl ListItem {
     pub fn new(label: String, click: Option<UiCommand>) -> ListItem {
-        ListItem {
-            heading: None,
-            key: String::new(),
-            is_checked: false,
-            is_disabled: false,
-            label,
-            detail: String::new(),
-            description: String::new(),
-            click,
-        }
+        ListItem { label, click, ..ListItem::default() }
     }
 }
 

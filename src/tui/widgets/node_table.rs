@@ -288,7 +288,7 @@ impl<'a> PlacedColumn<'a> {
         let column = &view.table.columns[index];
         let heading = painter.catalog.format(&column.heading);
         let cells: Vec<String> = column.cells.iter().map(|cell| cell_text(cell, painter)).collect();
-        let widest = cells.iter().chain([&heading]).map(|text| width(text)).max().unwrap_or(0);
+        let widest = paint::widest(cells.iter().chain([&heading]));
 
         let is_pinned = view.highlighted_heading == Some(index);
         PlacedColumn { index, column, heading, cells, is_pinned, width: widest.max(column.min_width) + gap }
@@ -297,16 +297,14 @@ impl<'a> PlacedColumn<'a> {
 
 /// Keeps the columns that fit into a width, preferring the earlier ones. Only pinned ones may use the grid's part.
 fn keep_fitting(columns: &mut Vec<PlacedColumn<'_>>, mut free: usize, grid_width: usize) {
-    let mut index = 0;
-    while let Some(placed) = columns.get(index) {
+    columns.retain(|placed| {
         let kept_free = if placed.is_pinned { 0 } else { grid_width };
-        if placed.width + kept_free <= free {
+        let fits = placed.width + kept_free <= free;
+        if fits {
             free -= placed.width;
-            index += 1;
-        } else {
-            columns.remove(index);
         }
-    }
+        fits
+    });
 }
 
 /// The text of a state cell. A timer has a bar before it.

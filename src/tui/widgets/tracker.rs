@@ -19,6 +19,7 @@ use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 use std::borrow::Cow;
 use std::cmp::Ordering;
+use strum::VariantArray;
 
 /// The width from which the lab uses long words. Below it, a word would grow and shrink from step to step.
 const LONG_WORD_COLUMNS: u16 = 98;
@@ -28,7 +29,7 @@ const GROUP_NAMES: [&str; 2] = ["tracker.old", "tracker.new"];
 const COMMIT_PHASE: usize = 2;
 
 /// How much a row has given up in order to fit. Each step includes the earlier ones.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, VariantArray)]
 enum Squeeze {
     Nothing,
     ShortWords,
@@ -42,16 +43,6 @@ enum Squeeze {
     /// Draws each slot as a square.
     NoNames,
 }
-
-const SQUEEZES: [Squeeze; 7] = [
-    Squeeze::Nothing,
-    Squeeze::ShortWords,
-    Squeeze::NoFirstPhase,
-    Squeeze::NoEarlierPhases,
-    Squeeze::NoLaterPhases,
-    Squeeze::NoRemainder,
-    Squeeze::NoNames,
-];
 
 /// How a row words the last phases of a Raft entry.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -109,7 +100,7 @@ fn draw_rows(
     let Painter { theme, catalog, .. } = *painter;
     let columns = usize::from(area.width);
 
-    let squeezes = SQUEEZES.into_iter().filter(|squeeze| *squeeze >= least);
+    let squeezes = Squeeze::VARIANTS.iter().copied().filter(|squeeze| *squeeze >= least);
     let writers =
         squeezes.flat_map(|squeeze| ENDINGS.map(|ending| Writer { theme, catalog, squeeze, titles, ending }));
 

@@ -2,6 +2,7 @@
 
 use super::lines::{LineSet, Stroke};
 use super::{Map, cells_around};
+use crate::diagram::links::each_link_once;
 use crate::model::NodeId;
 
 /// The share of its line at which a label is placed, if there is room.
@@ -27,11 +28,8 @@ impl Map<'_, '_> {
         let diagram = self.scene.diagram;
         let mut faulty = Vec::new();
         for (links, fault) in [(&diagram.cut_links, Fault::Cut), (&diagram.slow_links, Fault::Slow)] {
-            for &(from, to) in links {
-                let is_one_way = !links.contains(&(to, from));
-                if is_one_way || from < to {
-                    faulty.push(FaultyLink { from, to, is_one_way, fault });
-                }
+            for (from, to) in each_link_once(links) {
+                faulty.push(FaultyLink { from, to, is_one_way: !links.contains(&(to, from)), fault });
             }
         }
         faulty
@@ -57,13 +55,9 @@ impl Map<'_, '_> {
     fn label_faulty_link(&mut self, link: &FaultyLink) {
         let theme = self.painter.theme;
         let catalog = self.painter.catalog;
-        let (sign, word) = match link.fault {
-            Fault::Cut => (theme.glyphs.down, catalog.get("diagram.cut")),
-            Fault::Slow => (theme.glyphs.held, catalog.get("diagram.slow")),
-        };
-        let style = match link.fault {
-            Fault::Cut => theme.alert_tag(),
-            Fault::Slow => theme.text_on(theme.colors.card),
+        let (sign, word, style) = match link.fault {
+            Fault::Cut => (theme.glyphs.down, catalog.get("diagram.cut"), theme.alert_tag()),
+            Fault::Slow => (theme.glyphs.held, catalog.get("diagram.slow"), theme.text_on(theme.colors.card)),
         };
 
         let arrow = if link.is_one_way { self.arrow(link.from, link.to) } else { "" };

@@ -351,14 +351,8 @@ impl<'a> Map<'a, '_> {
     /// The name of a link's only message with the value that it carries, such as `Propose Y`, if the catalog has that
     /// form.
     fn gist(&self, link: &Link<'_>) -> Option<String> {
-        let label = &link.first().message.label;
-        let key = format!("{}-gist", label.key);
         let is_wanted = link.flights.len() == 1 && !link.is_undeliverable();
-        if is_wanted && self.painter.catalog.has(&key) {
-            Some(self.painter.catalog.fill(&key, &label.arguments))
-        } else {
-            None
-        }
+        if is_wanted { self.painter.catalog.variant(&link.first().message.label, "gist") } else { None }
     }
 
     /// Whether the label of a link may have this text, which includes the contents of its first message.

@@ -50,12 +50,11 @@ const BUTTONS: [(&str, &str); 30] = [
 ];
 
 /// Like [`BUTTONS`], for the keys that only the lab has or that mean something else there.
-const LAB_BUTTONS: [(&str, &str); 8] = [
+const LAB_BUTTONS: [(&str, &str); 7] = [
     ("u", "keys.undo"),
     ("esc", "keys.to-lesson"),
     ("←", "browser.to-back"),
     ("space", "keys.step"),
-    ("→", "keys.phase"),
     ("N", "footer.new-run"),
     ("g", "keys.watch"),
     ("b", "browser.to-break"),
