@@ -15,7 +15,6 @@ use crate::model::{Datum, NodeId, NodeNames, UiText};
 use crate::tui::theme::Theme;
 use crate::tui::widgets::frame::SIDE_MARGINS;
 use crate::tui::widgets::map::{MapScene, group_letter, group_size_text};
-use crate::tui::widgets::paint::Wording;
 use crate::util::text::{distinct, join};
 use crate::util::text_layout::{cut, width};
 use ratatui::layout::Rect;
@@ -121,8 +120,7 @@ impl Lanes<'_, '_> {
             FaultyLinks::Slow(group) => (group, "lanes.slow", Symbol::Waiting, theme.warn),
         };
         let named = UiText::plain(key).with("links", name_group(group, theme, self.painter.catalog.names()));
-        let [text, short] =
-            Wording::LONGEST_FIRST.map(|wording| wording.format(&named, self.painter.catalog));
+        let [text, short] = self.painter.both_forms(&named);
 
         let tail = self.lane(group.start);
         let spans: Vec<ArrowSpan> =

@@ -16,7 +16,7 @@ use super::MapScene;
 use crate::diagram::contents::Card;
 use crate::diagram::map::CARD_ROWS;
 use crate::model::overview::{CardKind, NodeRow, QuorumProgress, StateCell, Tone};
-use crate::model::{Activity, NodeId, NodeNames, UiText};
+use crate::model::{Activity, NodeId, NodeNames};
 use crate::tui::theme::Theme;
 use crate::tui::widgets::paint::{Painter, Wording, left_of};
 use crate::util::text::join;
@@ -418,7 +418,7 @@ impl<'a> CardPainter<'a, '_> {
             );
             role = node.row.one_line_summary.as_ref().or(node.row.superseded_role.as_ref()).unwrap_or(role);
         }
-        let roles = self.both_forms(role);
+        let roles = self.painter.both_forms(role);
         if !card.up || card.paused {
             titles.push(format!("{with_symbol} {}", roles[0]));
         }
@@ -434,11 +434,6 @@ impl<'a> CardPainter<'a, '_> {
             title.truncate(title.trim_end().len());
         }
         titles
-    }
-
-    /// The full and the short form of a text.
-    fn both_forms(&self, text: &UiText) -> [String; 2] {
-        Wording::LONGEST_FIRST.map(|wording| wording.format(text, self.painter.catalog))
     }
 
     /// The lines of the body and then the meter, each in the longest form that fits.

@@ -8,7 +8,6 @@ use super::{Map, Seat};
 use crate::diagram::contents::group_of;
 use crate::model::overview::NodeTable;
 use crate::model::{NodeId, NodeSet, UiText};
-use crate::tui::widgets::paint::Wording;
 use ratatui::layout::{Position, Rect};
 use ratatui::style::Style;
 
@@ -75,8 +74,9 @@ impl Partition {
     fn divides_a_group(&self, seats: &[Seat]) -> bool {
         seats.iter().any(|seat| {
             let group = group_of(&self.groups, seat.node);
-            let mates =
-                seats.iter().filter(|other| other.node != seat.node && group_of(&self.groups, other.node) == group);
+            let mates = seats
+                .iter()
+                .filter(|other| other.node != seat.node && group_of(&self.groups, other.node) == group);
             let paths = mates.map(|mate| dots_between(Dot::middle_of(seat.area), Dot::middle_of(mate.area)));
             paths.min_by_key(Vec::len).is_some_and(|path| self.crossing(&path, seat.node).is_some())
         })
@@ -93,16 +93,14 @@ impl Partition {
 
     /// Whether each group is one stretch of the ring. Then a walk around the ring enters each group exactly once.
     fn groups_are_neighbors(&self, seats: &[Seat]) -> bool {
-        let all_cards =
-            seats.iter().map(|seat| seat.area).reduce(Rect::union).unwrap_or_default();
+        let all_cards = seats.iter().map(|seat| seat.area).reduce(Rect::union).unwrap_or_default();
         let center = Dot::middle_of(all_cards);
         let mut ring = seats.to_vec();
         ring.sort_by(|a, b| angle(a, center).total_cmp(&angle(b, center)));
 
         let neighbors = ring.iter().zip(ring.iter().cycle().skip(1));
-        let changes = neighbors.filter(|(seat, next)| {
-            group_of(&self.groups, seat.node) != group_of(&self.groups, next.node)
-        });
+        let changes = neighbors
+            .filter(|(seat, next)| group_of(&self.groups, seat.node) != group_of(&self.groups, next.node));
         changes.count() == self.groups.len()
     }
 
@@ -344,7 +342,7 @@ impl Map<'_, '_> {
     /// The ways to write the size of a group, the most informative first. Without a line, the label may stand next to
     /// another group's card, so it has the group's letter and, if there is room, its nodes.
     fn side_labels(&self, partition: &Partition, group: usize, size: &UiText) -> Vec<String> {
-        let sizes = Wording::LONGEST_FIRST.map(|wording| wording.format(size, self.painter.catalog));
+        let sizes = self.painter.both_forms(size);
         if !matches!(partition.border, Border::Letters) {
             return sizes.into();
         }

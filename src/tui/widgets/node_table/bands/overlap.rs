@@ -89,8 +89,7 @@ fn draw_sentence(painter: &mut Painter<'_>, rows: &[Rect], overlap: &Observation
 fn draw_label(painter: &mut Painter<'_>, row: Rect, overlap: &Observation, line_columns: &[u16]) {
     let Some((first, last)) = line_columns.first().zip(line_columns.last()) else { return };
     let style = observations::style(overlap, painter.theme);
-    let labels =
-        Wording::LONGEST_FIRST.map(|wording| format!(" {} ", wording.format(&overlap.text, painter.catalog)));
+    let labels = painter.both_forms(&overlap.text).map(|label| format!(" {label} "));
 
     for label in &labels {
         let label_width = width(label) as u16;
