@@ -53,18 +53,9 @@ enum Shape {
     Double,
 }
 
-/// How many rows a card has, which decides where its texts go.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum CardHeight {
-    OneRow,
-    /// At least one row between the edges.
-    Framed,
-}
-
-impl CardHeight {
-    fn of(card: Rect) -> CardHeight {
-        if card.height < CARD_ROWS { CardHeight::OneRow } else { CardHeight::Framed }
-    }
+/// Whether a card has at least one row between its edges. Otherwise its title is all that it shows.
+fn is_framed(card: Rect) -> bool {
+    card.height >= CARD_ROWS
 }
 
 /// The lines and colors of a card.
@@ -186,8 +177,7 @@ impl<'a> CardPainter<'a, '_> {
         let Some(node) = self.node(id) else { return };
         let theme = self.painter.theme;
         let mut look = Look::of(&node, theme);
-        let height = CardHeight::of(area);
-        if height == CardHeight::OneRow && node.shape == Shape::Outline {
+        if !is_framed(area) && node.shape == Shape::Outline {
             // The title is all that can have the color of the node's term.
             look.title = look.caption.bold();
         }
@@ -197,14 +187,13 @@ impl<'a> CardPainter<'a, '_> {
 
         let area = self.widened_for_role(area, &node);
         self.draw_edges(area, &look);
-        let lines =
-            if height == CardHeight::Framed { self.lines(&node, &look, area.width - 2) } else { Vec::new() };
+        let lines = if is_framed(area) { self.lines(&node, &look, area.width - 2) } else { Vec::new() };
         let inner_rows = if self.scene.has_captions { usize::from(area.height.saturating_sub(2)) } else { 0 };
         let has_free_edge = lines.len() <= inner_rows;
-        let can_trim = height == CardHeight::Framed && self.scene.has_captions && has_free_edge;
+        let can_trim = is_framed(area) && self.scene.has_captions && has_free_edge;
         if can_trim && look.border.is_none() && theme.has_half_blocks() {
             self.trim_filled_card(area, &node, &look);
-        } else if height != CardHeight::OneRow
+        } else if is_framed(area)
             && let Some(share) = node.timer
         {
             self.draw_timer(area, &node, &look, share);
@@ -232,8 +221,7 @@ impl<'a> CardPainter<'a, '_> {
             + 1
             + width(&Wording::Short.format(&node.row.role, self.painter.catalog));
         let lacks_one_column = title_width + 1 == usize::from(area.width);
-        let can_grow =
-            CardHeight::of(area) == CardHeight::Framed && area.right() < self.painter.buffer.area.right();
+        let can_grow = is_framed(area) && area.right() < self.painter.buffer.area.right();
         Rect { width: area.width + u16::from(lacks_one_column && can_grow), ..area }
     }
 
@@ -357,19 +345,18 @@ impl<'a> CardPainter<'a, '_> {
 
     /// Writes the name and the role. Rather than lose the role, a long title covers the corners, but never the `tag`.
     fn draw_title(&mut self, card: Rect, tag: Rect, node: &Node<'_>, look: &Look) {
-        let height = CardHeight::of(card);
-        let is_inside = height == CardHeight::Framed && !self.scene.has_captions;
+        let is_inside = is_framed(card) && !self.scene.has_captions;
         let whole_row = Rect { y: card.y + u16::from(is_inside), height: 1, ..card };
         let free = left_of(whole_row, tag);
         // The first cell of a tag counts as the right corner.
         let has_tag = free != whole_row;
         let row = Rect { width: free.width + u16::from(has_tag), ..free };
 
-        let titles = self.titles(node, height);
+        let titles = self.titles(node, card);
         let between_corners =
             titles[..titles.len() - 1].iter().find(|title| width(title) + 2 <= row.width.into());
         // The brackets of the selected node may need the gap after its card.
-        let room = free.width + u16::from(node.is_selected && height == CardHeight::Framed && !has_tag);
+        let room = free.width + u16::from(node.is_selected && is_framed(card) && !has_tag);
         let covering = || {
             // The symbol of the role matters more than the blank before it.
             let compact =
@@ -382,7 +369,7 @@ impl<'a> CardPainter<'a, '_> {
         if is_airy && width(&title) + 4 <= row.width.into() {
             title = format!(" {title} ");
         }
-        if height == CardHeight::OneRow && width(&title) + 1 == usize::from(row.width) && !has_tag {
+        if !is_framed(card) && width(&title) + 1 == usize::from(row.width) && !has_tag {
             // One side alone would look like a part of the title.
             title.insert(0, ' ');
         }
@@ -404,14 +391,14 @@ impl<'a> CardPainter<'a, '_> {
     }
 
     /// The name with the role, from the longest form to the shortest. Only the last one lacks the role.
-    fn titles(&self, node: &Node<'_>, height: CardHeight) -> Vec<String> {
+    fn titles(&self, node: &Node<'_>, area: Rect) -> Vec<String> {
         let card = node.card;
         let name = node.name(self.painter.catalog.names());
         let with_symbol = self.role_symbol(node).map_or(name.clone(), |symbol| format!("{name} {symbol}"));
 
         let mut titles = Vec::new();
         let mut role = &node.row.role;
-        if height == CardHeight::OneRow {
+        if !is_framed(area) {
             // The title has to stand in for the body.
             titles.extend(
                 node.row.vote_progress.iter().map(|meter| format!("{with_symbol} {}", self.segments(meter))),
@@ -423,7 +410,7 @@ impl<'a> CardPainter<'a, '_> {
             titles.push(format!("{with_symbol} {}", roles[0]));
         }
         titles.extend(roles.iter().map(|role| format!("{name} {role}")));
-        if node.is_selected && height == CardHeight::Framed {
+        if node.is_selected && is_framed(area) {
             // The bracket separates the name from the role, so the blank goes before a corner does.
             titles.push(format!("{name}{}", roles[1]));
         }
