@@ -102,10 +102,10 @@ impl Sequence {
         let timeline = Timeline::of(history);
         let last = timeline.current_step_number().min(*steps.end());
 
-        let mut reader = RowReader::new(history);
+        let mut describer = StepDescriber::new(history);
         let outline = RowOutline::of(&timeline, *steps.start()..=last);
         let mut rows: Vec<Row> =
-            outline.step_ranges().iter().filter_map(|span| Row::of(*span, &mut reader, catalog)).collect();
+            outline.step_ranges().iter().filter_map(|span| Row::of(*span, &mut describer, catalog)).collect();
 
         // Messages in flight follow in the order in which they are due, and delayed ones come last.
         let (sim, _) = history.replay(timeline.moment_id(last).unwrap_or(0));
@@ -118,37 +118,26 @@ impl Sequence {
     }
 }
 
-/// Replays the steps that rows describe. Rows that are read in order need no jump.
-pub(crate) struct RowReader<'a> {
-    history: &'a History,
-    describer: StepDescriber<'a>,
-}
-
-impl<'a> RowReader<'a> {
-    pub fn new(history: &'a History) -> RowReader<'a> {
-        RowReader { history, describer: StepDescriber::new(history) }
-    }
-}
-
 impl Row {
     /// Describes the steps of a row. Returns `None` if they are not on the current branch.
-    pub fn of(span: StepRange, reader: &mut RowReader<'_>, catalog: &MessageCatalog) -> Option<Row> {
+    pub fn of(span: StepRange, describer: &mut StepDescriber<'_>, catalog: &MessageCatalog) -> Option<Row> {
         // The fields of messages and the compared values do not fit into a row.
         let catalog = &catalog.without_detail();
-        let timeline = Timeline::of(reader.history);
+        let history = describer.history;
+        let timeline = Timeline::of(history);
         let activities = timeline.activities(span.last);
-        let nodes = reader.history.cluster().config().node_ids();
+        let nodes = history.cluster().config().node_ids();
         let down_nodes: NodeSet = nodes.filter(|node| activities[node.index()] == Activity::Down).collect();
 
         if span.is_folded_heartbeats(&timeline) {
             return Some(Row::of_heartbeats(span, down_nodes, &timeline, catalog));
         }
 
-        let description = reader.describer.describe(timeline.moment_id(span.last)?)?;
+        let description = describer.describe(timeline.moment_id(span.last)?)?;
         let step = &description.step;
         let event = RowEvent::of(step, span, down_nodes);
 
-        let voters = reader.history.cluster().config().acceptors().len() as u8;
+        let voters = history.cluster().config().acceptors().len() as u8;
         let mut result = result::step_result_text(&description, voters, SentenceLength::Brief, catalog);
         let short = result::step_result_text(&description, voters, SentenceLength::Short, catalog);
         let short_result = if short == result { None } else { Some(short) };

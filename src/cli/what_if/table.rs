@@ -10,7 +10,7 @@
 
 use crate::cli::report::{Failure, stdout_columns};
 use crate::diagram::sequence::outline::{RowOutline, StepRange};
-use crate::diagram::sequence::{Row, RowEvent, RowReader, Sequence, result};
+use crate::diagram::sequence::{Row, RowEvent, Sequence, result};
 use crate::experiments::what_if::annotated_run::{self, AnnotatedRun, AnnotatedStep};
 use crate::experiments::what_if::{self as engine, Action, FailingRun, is_proof_invariant};
 use crate::explain::step::{self, StepDescriber};
@@ -48,7 +48,7 @@ impl PrintableRun {
 
         let writer = Writer { finding, run: &run, history: session.history(), catalog };
         let outline = RowOutline::of(&Timeline::of(session.history()), 1..=shown);
-        let mut reader = RowReader::new(session.history());
+        let mut reader = StepDescriber::new(session.history());
         let mut rows = Vec::new();
         for range in writer.ranges(&outline) {
             rows.extend(writer.row(range, &mut reader));
@@ -117,7 +117,7 @@ impl Writer<'_> {
     }
 
     /// The ordinary row for a range, with its result rewritten for this report.
-    fn row(&self, range: StepRange, reader: &mut RowReader<'_>) -> Option<Row> {
+    fn row(&self, range: StepRange, reader: &mut StepDescriber<'_>) -> Option<Row> {
         let mut row = Row::of(range, reader, self.catalog)?;
 
         if range.first == range.last {

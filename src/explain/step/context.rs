@@ -151,7 +151,7 @@ pub(crate) fn has_bug_acted(step: &Step) -> bool {
 
 /// Replays the steps of a history for their descriptions. Steps that are read in order need no jump.
 pub(crate) struct StepDescriber<'a> {
-    history: &'a History,
+    pub history: &'a History,
     position: Option<Position>,
 }
 

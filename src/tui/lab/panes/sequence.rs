@@ -4,8 +4,9 @@
 //! steps stay on the current path.
 
 use super::Panes;
+use crate::diagram::sequence::Row;
 use crate::diagram::sequence::outline::{RowOutline, StepRange};
-use crate::diagram::sequence::{Row, RowReader};
+use crate::explain::step::StepDescriber;
 use crate::i18n::{Language, MessageCatalog};
 use crate::sim::history::MomentId;
 use crate::sim::history::timeline::Timeline;
@@ -80,7 +81,7 @@ impl SequencePane {
         let SequencePane { outline, rows, language, .. } = self;
         let catalog = language.catalog().with_names(run.session().names());
         let mut old_rows = std::mem::take(rows);
-        let mut reader = RowReader::new(run.session().history());
+        let mut reader = StepDescriber::new(run.session().history());
 
         for span in outline.step_ranges().iter().take(range.end).skip(range.start) {
             let old_row = if span.last <= unchanged_steps { old_rows.remove(span) } else { None };
@@ -111,7 +112,7 @@ impl SequencePane {
 
     /// The rows in a range, as far as they exist. One that is not ready, as on a very tall screen, is computed now.
     pub(crate) fn rows(&self, range: Range<usize>, catalog: &MessageCatalog, run: &LabRun) -> Vec<Row> {
-        let mut reader = RowReader::new(run.session().history());
+        let mut reader = StepDescriber::new(run.session().history());
 
         let mut rows = Vec::new();
         for span in self.outline.step_ranges().iter().skip(range.start).take(range.len()) {
