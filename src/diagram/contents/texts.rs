@@ -1,9 +1,9 @@
 //! The texts on a node's card: its role, fields and entries.
 //!
-//! A *card* is the box that shows one node, and its *entries* are the log below it. Its *main number* is a value without
-//! a name, such as the balance of an account.
+//! A card's *entries* are its row of the table. Its *main number* is a value without a name, such as the balance of an
+//! account.
 
-use crate::diagram::contents::{Card, CardLine, Cell, TableColumn};
+use super::{Card, CardLine, Cell, TableColumn};
 use crate::i18n::MessageCatalog;
 use crate::model::{ABSENT_TEXT, Activity};
 use crate::util::text::parse_number;
