@@ -40,7 +40,7 @@ impl PlayableTask {
     /// Explores a task. Returns `None` if it has too many states, or cannot be solved or checked on the page.
     pub fn explore(start: Box<dyn Simulation>, lesson: &Lesson, task: usize) -> Option<PlayableTask> {
         // The page cannot check a condition that the run must avoid.
-        if lesson.losing_condition(task).is_some() {
+        if lesson.tasks[task].losing_condition.is_some() {
             return None;
         }
         let states = reachable_states(start, &lesson.tasks[task])?;

@@ -260,7 +260,7 @@ fn expressions(lesson: &Lesson) -> Vec<&SpannedExpr> {
     if let Some(goal) = lesson.goal() {
         found.push(&goal.win_condition);
     }
-    found.extend((0..lesson.tasks.len()).filter_map(|task| lesson.losing_condition(task)));
+    found.extend(lesson.tasks.iter().filter_map(|task| task.losing_condition.as_ref()));
     found.extend(lesson.proof_searches.iter().filter_map(ProofSearch::expression));
     if let Some(exam) = &lesson.exam {
         found.extend(exam.answer.iter().filter_map(|sentence| sentence.proving_condition.as_ref()));

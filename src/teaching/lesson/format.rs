@@ -197,9 +197,9 @@ pub struct Task {
     /// Whether the task is a question that comes before its rule is taught.
     pub(crate) is_unscored_guess: bool,
     pub(crate) mission: Option<Arc<Mission>>,
-    /// The condition that loses an exercise.
-    pub(crate) losing_condition: Option<Arc<SpannedExpr>>,
-    /// The verbs to which an exercise is limited. Empty if it has no such limit.
+    /// The `avoid` condition, which loses an exercise if it holds before or when that is solved.
+    pub(crate) losing_condition: Option<SpannedExpr>,
+    /// The verbs to which an exercise is limited. If empty, the defaults of [`Task::allows_verb`] apply.
     pub(crate) allowed_verbs: Vec<&'static str>,
     /// The rules of the goal, if this task is the goal.
     pub goal: Option<Goal>,
@@ -246,10 +246,9 @@ impl Task {
         self.win_conditions.iter().all(|condition| condition.is_true(facts))
     }
 
-    /// Whether the goal's `avoid` condition holds in a state.
+    /// Whether the `avoid` condition holds in a state.
     pub(super) fn is_spoiled_in(&self, facts: &Arc<Facts>) -> bool {
-        let avoid = self.goal.as_ref().and_then(|goal| goal.losing_condition.as_ref());
-        avoid.is_some_and(|avoid| avoid.is_true(facts))
+        self.losing_condition.as_ref().is_some_and(|avoid| avoid.is_true(facts))
     }
 
     /// The measurements in its beats.
@@ -320,8 +319,6 @@ pub struct Goal {
     pub start_point: StartPoint,
     /// The condition to reach. [`Task::win_conditions`] lists its conjuncts.
     pub win_condition: SpannedExpr,
-    /// A condition that fails the attempt if it holds before or when the goal is reached.
-    pub losing_condition: Option<SpannedExpr>,
     /// The number of events of the best known solution.
     pub par_events: Option<Spanned<u64>>,
     /// Whether the checker must prove that no solution is shorter than the par.
@@ -330,8 +327,6 @@ pub struct Goal {
     pub scores_by_event_count: bool,
     /// Wrong solutions: command sequences that must not reach the goal.
     pub wrong_solutions: Vec<Vec<SpannedCommand>>,
-    /// The allowed verbs. If empty, the defaults of [`allows_verb`](super::playthrough::allows_verb) apply.
-    pub allowed_verbs: Vec<&'static str>,
 }
 
 /// A search for what always or never happens, and the sentence that it proves.

@@ -164,11 +164,12 @@ impl Playthrough {
         };
 
         let mut run = self.run.copy_until(played.start_state.moment);
-        let mut attempt = TaskAttempt::begin(&run);
+        let task_index = lesson.tasks.len() - 1;
+        let mut attempt = TaskAttempt::begin(lesson, task_index, &run);
         self.budget.begin_run();
 
         for command in commands {
-            let result = match check_allowed(task, &command.command) {
+            let result = match lesson.check_allowed(task_index, &command.command) {
                 Ok(()) => self.budget.run(&mut run, &command.command),
                 Err(refusal) => Err(Diagnostic::new(refusal).at_column(1).into()),
             };
@@ -340,58 +341,23 @@ fn opening_goto(task: &Task) -> Option<&SpannedCommand> {
 }
 
 impl Lesson {
-    /// The condition that loses the exercise or the goal with this index, if it holds before that is solved.
-    pub(crate) fn losing_condition(&self, task: usize) -> Option<&SpannedExpr> {
-        match &self.tasks[task].goal {
-            Some(goal) => goal.losing_condition.as_ref(),
-            None => self.tasks[task].losing_condition.as_deref(),
-        }
-    }
-
-    /// The verbs in the `allow` list of the exercise or the goal with this index. Empty if it has none.
-    pub(crate) fn allowed_verbs(&self, task: usize) -> &[&'static str] {
-        match &self.tasks[task].goal {
-            Some(goal) => &goal.allowed_verbs,
-            None => &self.tasks[task].allowed_verbs,
-        }
-    }
-
-    /// Whether the learner may use commands with this verb in the exercise or the goal with this index.
-    pub(crate) fn allows_verb(&self, task: usize, verb: &str) -> bool {
-        is_allowed(&self.tasks[task], self.allowed_verbs(task), verb)
-    }
-
-    /// Checks that the learner may use a command in the task with this index.
+    /// Checks that the learner may use a command in the task with this index. Only in a mission does the scheduler run.
     pub(crate) fn check_allowed(&self, task: usize, command: &ScriptCommand) -> Result<(), UiText> {
-        if !self.is_mission(task) {
-            return check_command(command, |verb| self.allows_verb(task, verb));
-        }
-
         let verb = verb_of(command);
-        if VERBS_OFF_IN_MISSIONS.contains(&verb.as_str()) {
-            Err(UiText::plain("mission.off"))
-        } else {
-            Ok(())
+        if self.is_mission(task) {
+            let is_off = VERBS_OFF_IN_MISSIONS.contains(&verb.as_str());
+            return if is_off { Err(UiText::plain("mission.off")) } else { Ok(()) };
         }
-    }
-}
 
-/// Checks that the learner may use a command in an exercise or the goal, where the scheduler never runs. The `allow`
-/// list of an exercise is not part of its [`Task`], so only a [`Runner`](super::Runner) applies that.
-pub fn check_allowed(task: &Task, line: &ScriptCommand) -> Result<(), UiText> {
-    check_command(line, |verb| allows_verb(task, verb))
-}
-
-fn check_command(line: &ScriptCommand, allows_verb: impl Fn(&str) -> bool) -> Result<(), UiText> {
-    if matches!(line, ScriptCommand::Step(_) | ScriptCommand::RunFor(_) | ScriptCommand::RunUntil(..)) {
-        return Err(UiText::plain("lesson.by-hand"));
+        if matches!(command, ScriptCommand::Step(_) | ScriptCommand::RunFor(_) | ScriptCommand::RunUntil(..))
+        {
+            return Err(UiText::plain("lesson.by-hand"));
+        }
+        if !self.tasks[task].allows_verb(&verb) {
+            return Err(UiText::plain("lesson.not-allowed").with("word", verb));
+        }
+        Ok(())
     }
-
-    let verb = verb_of(line);
-    if !allows_verb(&verb) {
-        return Err(UiText::plain("lesson.not-allowed").with("word", verb));
-    }
-    Ok(())
 }
 
 /// The first word of a command.
@@ -399,23 +365,20 @@ pub(super) fn verb_of(command: &ScriptCommand) -> String {
     command.to_string().split(' ').next().unwrap_or_default().into()
 }
 
-/// Whether the learner may use commands with this verb in the task. Navigation is always allowed, and replacing or
-/// resizing the cluster never is. Unless the goal lists its verbs, everything else is allowed, except that `break` and
-/// `mend` must occur in the solution.
-pub fn allows_verb(task: &Task, verb: &str) -> bool {
-    let listed_verbs = task.goal.as_ref().map_or_default(|goal| goal.allowed_verbs.as_slice());
-    is_allowed(task, listed_verbs, verb)
-}
-
-fn is_allowed(task: &Task, listed_verbs: &[&str], verb: &str) -> bool {
-    match verb {
-        "back" | "forward" | "goto" | "branch" | "switch" | "expect" | "show" | "help" | "save" => true,
-        // The learner's run must continue from the lesson's.
-        "cluster" | "reset" | "given" | "add" => false,
-        _ if !listed_verbs.is_empty() => listed_verbs.contains(&verb),
-        // The learner may toggle bugs only if the lesson's solution does.
-        "break" | "mend" => task.commands().any(|command| command.command.to_string().starts_with(verb)),
-        _ => true,
+impl Task {
+    /// Whether the learner may use commands with this verb. Navigation is always allowed, and replacing or resizing the
+    /// cluster never is. Unless the task lists its verbs, everything else is allowed, except that `break` and `mend` must
+    /// occur in the solution.
+    pub(crate) fn allows_verb(&self, verb: &str) -> bool {
+        match verb {
+            "back" | "forward" | "goto" | "branch" | "switch" | "expect" | "show" | "help" | "save" => true,
+            // The learner's run must continue from the lesson's.
+            "cluster" | "reset" | "given" | "add" => false,
+            _ if !self.allowed_verbs.is_empty() => self.allowed_verbs.contains(&verb),
+            // The learner may toggle bugs only if the lesson's solution does.
+            "break" | "mend" => self.commands().any(|command| command.command.to_string().starts_with(verb)),
+            _ => true,
+        }
     }
 }
 
@@ -433,15 +396,13 @@ pub struct TaskAttempt {
     pub is_lost: bool,
     /// The states before and after the move that spoiled the attempt. Empty if none has.
     around_spoiling_move: Vec<Arc<Facts>>,
-    /// The `avoid` condition, if the task is an exercise. A goal's is part of its [`Task`].
-    avoid: Option<Arc<SpannedExpr>>,
     /// The goals that were reached, if the task is a mission.
     pub(super) mission: Option<MissionProgress>,
 }
 
 impl TaskAttempt {
-    /// Starts an attempt at the session's current state.
-    pub fn begin(session: &Session) -> TaskAttempt {
+    /// Starts an attempt at the task with this index, from the session's current state.
+    pub(super) fn begin(lesson: &Lesson, task: usize, session: &Session) -> TaskAttempt {
         let from = session.history().cursor();
         let reader = HistoryReader::new(session.history(), from);
         TaskAttempt {
@@ -451,17 +412,7 @@ impl TaskAttempt {
             solved_after_events: None,
             is_lost: false,
             around_spoiling_move: Vec::new(),
-            avoid: None,
-            mission: None,
-        }
-    }
-
-    /// Starts an attempt at the task with this index.
-    pub(super) fn at_task(lesson: &Lesson, task: usize, session: &Session) -> TaskAttempt {
-        TaskAttempt {
-            avoid: lesson.tasks[task].losing_condition.clone(),
             mission: MissionProgress::begin(lesson, task, session),
-            ..TaskAttempt::begin(session)
         }
     }
 
@@ -527,7 +478,7 @@ impl TaskAttempt {
     /// Notes whether the state that the reader is at spoils the attempt or else meets all conditions.
     fn check_newest_state(&mut self, history: &History, task: &Task) {
         let facts = Arc::new(self.reader.cluster().facts());
-        if task.is_spoiled_in(&facts) || self.avoid.as_ref().is_some_and(|avoid| avoid.is_true(&facts)) {
+        if task.is_spoiled_in(&facts) {
             let previous = self.path.iter().nth_back(1).unwrap_or(&self.from);
             let (before, _) = history.replay(*previous);
             self.around_spoiling_move = vec![Arc::new(before.facts()), facts];

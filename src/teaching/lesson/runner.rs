@@ -452,7 +452,7 @@ impl Runner {
     /// A run for the learner, at the start of the task with this index.
     fn new_turn(&self, task: usize) -> LearnerRun {
         let run = self.playthrough.run.copy_until(self.playthrough.played_tasks[task].start_state.moment);
-        let attempt = TaskAttempt::at_task(&self.lesson, task, &run);
+        let attempt = TaskAttempt::begin(&self.lesson, task, &run);
         LearnerRun { run, attempt }
     }
 }

@@ -24,7 +24,7 @@ pub(super) fn check_goal(checker: &mut Checker<'_>, playthrough: &mut Playthroug
     if checker.holds(&goal.win_condition, &facts) == Some(true) {
         return checker.report_expr(&goal.win_condition, &facts, UiText::plain("check.goal-done"));
     }
-    if let Some(avoid) = &goal.losing_condition
+    if let Some(avoid) = &task.losing_condition
         && checker.holds(avoid, &facts) == Some(true)
     {
         return checker.report_expr(avoid, &facts, UiText::plain("check.avoid-done"));
@@ -74,7 +74,7 @@ fn check_solution(
     };
 
     if attempt.solved_after_events.is_none() {
-        let (expr, key) = match &goal.losing_condition {
+        let (expr, key) = match &task.losing_condition {
             Some(avoid) if attempt.is_lost => (avoid, "check.solution-spoiled"),
             _ => (&goal.win_condition, "check.solution-fails"),
         };

@@ -11,7 +11,7 @@ use crate::model::{AnyEnvelope, Datum, Diagnostic, ErrorKind, Event, Facts, Mess
 use crate::sim::Simulation;
 use crate::sim::history::HistoryReader;
 use crate::teaching::lesson::article::Excerpt;
-use crate::teaching::lesson::format::{AnswerOption, SpannedExpr, Task, TaskKind};
+use crate::teaching::lesson::format::{AnswerOption, Task, TaskKind};
 use crate::teaching::lesson::playthrough::{PlayedTask, Playthrough};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -138,11 +138,7 @@ fn check_exercise(checker: &mut Checker<'_>, index: usize, played: &PlayedTask, 
 
     let start = playthrough.cluster_at(played.start_state.moment);
     let orders = [DeliveryOrder::OldestFirst, DeliveryOrder::RepliesFirst];
-    if !starts_solved
-        && orders
-            .into_iter()
-            .any(|order| step_key_solves(task, lesson.losing_condition(index), start.fork(), order))
-    {
+    if !starts_solved && orders.into_iter().any(|order| step_key_solves(task, start.fork(), order)) {
         checker.report(&task.id.span(), UiText::plain("check.act-by-space"));
     }
 }
@@ -150,7 +146,7 @@ fn check_exercise(checker: &mut Checker<'_>, index: usize, played: &PlayedTask, 
 /// Checks that the solution of an exercise keeps to its `allow` list, if it has one.
 fn check_allow(checker: &mut Checker<'_>, index: usize) {
     let lesson = checker.lesson;
-    if lesson.allowed_verbs(index).is_empty() {
+    if lesson.tasks[index].allowed_verbs.is_empty() {
         return;
     }
     for command in lesson.tasks[index].commands() {
@@ -163,7 +159,7 @@ fn check_allow(checker: &mut Checker<'_>, index: usize) {
 /// Checks that an exercise's `avoid` condition holds neither at its start nor before its solution has solved it.
 fn check_avoid(checker: &mut Checker<'_>, index: usize, played: &PlayedTask, playthrough: &Playthrough) {
     let lesson = checker.lesson;
-    let Some(avoid) = lesson.losing_condition(index) else { return };
+    let Some(avoid) = &lesson.tasks[index].losing_condition else { return };
     if checker.holds(avoid, &played.start_state.facts) == Some(true) {
         return checker.report_expr(avoid, &played.start_state.facts, UiText::plain("check.avoid-done"));
     }
@@ -184,16 +180,11 @@ fn check_avoid(checker: &mut Checker<'_>, index: usize, played: &PlayedTask, pla
 }
 
 /// Whether the step key alone solves the task, by delivering one message after another.
-fn step_key_solves(
-    task: &Task,
-    avoid: Option<&SpannedExpr>,
-    mut run: Box<dyn Simulation>,
-    order: DeliveryOrder,
-) -> bool {
+fn step_key_solves(task: &Task, mut run: Box<dyn Simulation>, order: DeliveryOrder) -> bool {
     let mut replies: Vec<Arc<dyn AnyEnvelope>> = Vec::new();
     for _ in 0..MAX_DELIVERED {
         let facts = Arc::new(run.facts());
-        if avoid.is_some_and(|avoid| avoid.is_true(&facts)) {
+        if task.is_spoiled_in(&facts) {
             return false;
         }
         if task.is_solved_in(&facts) {

@@ -6,7 +6,6 @@ use crate::diagram::board::notes::NamedNodeGroup;
 use crate::diagram::board::shards::{MAX_SHARDS, Resharding};
 use crate::model::{NodeId, NodeSet, UiText};
 use crate::teaching::lesson::format::Task;
-use std::sync::Arc;
 
 /// The groups that a task can compare.
 const MAX_GROUPS: usize = 2;
@@ -29,7 +28,7 @@ impl LessonReader {
         task.full_argument = self.read_text(fields.optional("proof"));
         task.setup_commands = self.read_commands(fields.optional("start"));
         task.is_unscored_guess = fields.optional("guess");
-        task.losing_condition = avoid.and_then(|source| self.read_expression(source)).map(Arc::new);
+        task.losing_condition = avoid.and_then(|source| self.read_expression(source));
         task.allowed_verbs = self.read_verbs(&allowed_verbs);
     }
 

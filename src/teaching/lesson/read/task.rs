@@ -177,17 +177,18 @@ impl LessonReader {
         let reach = self.read_expression(reach);
         let aims = fields.optional("aim");
 
+        let start_point = from.and_then(|name| self.look_up(&name, &StartPoint::FIXED)).unwrap_or_default();
+        task.losing_condition = avoid.and_then(|source| self.read_expression(source));
+        let must_prove_par = par_kind.and_then(|name| self.look_up(&name, &PAR_KINDS)).unwrap_or_default();
+        let wrong_solutions = wrong_solutions.into_iter().map(|lines| self.read_commands(lines)).collect();
+        task.allowed_verbs = self.read_verbs(&allowed_verbs);
+
         let goal = Goal {
-            start_point: from.and_then(|name| self.look_up(&name, &StartPoint::FIXED)).unwrap_or_default(),
-            losing_condition: avoid.and_then(|source| self.read_expression(source)),
+            start_point,
             par_events: fields.optional("par"),
-            must_prove_par: par_kind.and_then(|name| self.look_up(&name, &PAR_KINDS)).unwrap_or_default(),
+            must_prove_par,
             scores_by_event_count: fields.optional("golf"),
-            wrong_solutions: wrong_solutions
-                .into_iter()
-                .map(|solution| self.read_commands(solution))
-                .collect(),
-            allowed_verbs: self.read_verbs(&allowed_verbs),
+            wrong_solutions,
             // Return early only here, after all fields have been read.
             win_condition: reach?,
         };

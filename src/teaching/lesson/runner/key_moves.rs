@@ -66,10 +66,8 @@ impl Runner {
     /// Whether a move would at once bring about what the exercise must avoid.
     #[cfg(feature = "screen")]
     pub(crate) fn would_lose_at_once(&self, event: &Event) -> bool {
-        let Some((turn, avoid)) = self.learner_run().zip(self.lesson.losing_condition(self.task_index))
-        else {
-            return false;
-        };
+        let Some(turn) = self.learner_run() else { return false };
+        let Some(avoid) = &self.task().losing_condition else { return false };
         let mut cluster = turn.run.cluster().fork();
         cluster.apply(event, cluster.time()).is_ok() && avoid.is_true(&cluster.facts().into())
     }

@@ -35,7 +35,7 @@ impl Exercise {
 
     /// The `avoid` condition, if a search stops at it. It cannot if that depends on how a state was reached.
     fn searched_avoid(&self) -> Option<&CompiledExpr> {
-        let avoid = &self.lesson.losing_condition(self.task_index)?.compiled;
+        let avoid = &self.task().losing_condition.as_ref()?.compiled;
         let reads_path = avoid.names().contains("last_rules");
         if reads_path { None } else { Some(avoid) }
     }
@@ -46,7 +46,7 @@ impl Exercise {
 
     /// Whether the state fails the attempt for good.
     pub(super) fn is_spoiled(&self, facts: &Facts) -> bool {
-        self.lesson.losing_condition(self.task_index).is_some_and(|avoid| holds(&avoid.compiled, facts))
+        self.task().losing_condition.as_ref().is_some_and(|avoid| holds(&avoid.compiled, facts))
     }
 
     pub(super) fn is_met(&self, facts: &Facts) -> bool {

@@ -26,15 +26,14 @@ pub(super) struct MoveKinds {
 impl MoveKinds {
     pub fn of(exercise: &Exercise) -> MoveKinds {
         let task = exercise.task();
-        let listed = exercise.lesson.allowed_verbs(exercise.task_index).iter().map(|verb| verb.to_string());
+        let listed = task.allowed_verbs.iter().map(|verb| verb.to_string());
         let verbs = solution_verbs(task).chain(listed).filter(|verb| verb != "expect");
         MoveKinds { verbs: verbs.collect() }
     }
 
     /// All moves that the task allows and the model checker knows, whether or not its solution needs them.
     pub fn allowed_in(exercise: &Exercise) -> MoveKinds {
-        let verbs =
-            SEARCHED_VERBS.into_iter().filter(|verb| exercise.lesson.allows_verb(exercise.task_index, verb));
+        let verbs = SEARCHED_VERBS.into_iter().filter(|verb| exercise.task().allows_verb(verb));
         MoveKinds { verbs: verbs.map(String::from).collect() }
     }
 

@@ -253,8 +253,7 @@ impl Run<'_> {
     fn judge(&mut self) -> Flow {
         let task = self.game.task;
         let facts = Arc::new(self.sim.facts());
-        if self.game.lesson.losing_condition(self.game.task_index).is_some_and(|avoid| avoid.is_true(&facts))
-        {
+        if task.is_spoiled_in(&facts) {
             return Break(None);
         }
 
