@@ -19,7 +19,6 @@ use crate::teaching::lesson::markup::{Block, plain_lines};
 use crate::teaching::lesson::{Page, Runner, runner::ParagraphKind};
 use crate::teaching::progress::store::ProgressStore;
 use crate::util::text::{join, parse_number};
-use std::sync::Arc;
 
 mod ending;
 mod mission;
@@ -259,7 +258,7 @@ impl PlainLesson {
         }
     }
 
-    fn print_changes(&mut self, before: &Arc<Facts>) {
+    fn print_changes(&mut self, before: &Facts) {
         self.print_indented(self.runner.changed_node_lines(before));
     }
 

@@ -167,7 +167,7 @@ impl Checker<'_> {
     }
 
     /// Reports an error about an expression, with the values of its subexpressions in this state.
-    fn report_expr(&mut self, expr: &SpannedExpr, facts: &Arc<Facts>, message: UiText) {
+    fn report_expr(&mut self, expr: &SpannedExpr, facts: &Facts, message: UiText) {
         let stop = CommandError::ExpectationFailed(FailedExpectation {
             message,
             subexpressions: expr.compiled.reasons(facts),
@@ -176,7 +176,7 @@ impl Checker<'_> {
     }
 
     /// Evaluates an expression in a state. If evaluation fails, reports the error and returns `None`.
-    fn holds(&mut self, expr: &SpannedExpr, facts: &Arc<Facts>) -> Option<bool> {
+    fn holds(&mut self, expr: &SpannedExpr, facts: &Facts) -> Option<bool> {
         match expr.compiled.holds(facts) {
             Ok(holds) => Some(holds),
             Err(error) => {

@@ -242,12 +242,12 @@ impl Task {
     }
 
     /// Whether all conditions of the exercise hold in a state.
-    pub(crate) fn is_solved_in(&self, facts: &Arc<Facts>) -> bool {
+    pub(crate) fn is_solved_in(&self, facts: &Facts) -> bool {
         self.win_conditions.iter().all(|condition| condition.is_true(facts))
     }
 
     /// Whether the `avoid` condition holds in a state.
-    pub(super) fn is_spoiled_in(&self, facts: &Arc<Facts>) -> bool {
+    pub(super) fn is_spoiled_in(&self, facts: &Facts) -> bool {
         self.losing_condition.as_ref().is_some_and(|avoid| avoid.is_true(facts))
     }
 

@@ -19,7 +19,6 @@ use crate::util::text::join;
 use pulldown_cmark::{Event, LinkType, Options, Parser, Tag, TagEnd};
 use serde::ser::{Serialize, SerializeStruct, Serializer};
 use std::ops::Range;
-use std::sync::Arc;
 
 /// The maximum length of one text.
 const MAX_BYTES: usize = 8_000;
@@ -319,7 +318,7 @@ impl Text {
     /// Fills the placeholders with values from this state, key names, message labels and search numbers.
     pub fn fill(
         &self,
-        facts: &Arc<Facts>,
+        facts: &Facts,
         keys: Lookup<'_>,
         numbers: Lookup<'_>,
     ) -> Result<Vec<Block>, Diagnostic> {
@@ -364,7 +363,7 @@ impl Text {
 
 impl PlaceholderContent {
     /// The text that replaces the placeholder in this state. An unknown name stands for itself.
-    fn value(&self, facts: &Arc<Facts>, keys: Lookup<'_>, numbers: Lookup<'_>) -> Result<String, Diagnostic> {
+    fn value(&self, facts: &Facts, keys: Lookup<'_>, numbers: Lookup<'_>) -> Result<String, Diagnostic> {
         Ok(match self {
             PlaceholderContent::Value(expr) => expr.value(facts)?,
             PlaceholderContent::ActionKey(name) => {

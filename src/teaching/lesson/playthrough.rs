@@ -395,7 +395,7 @@ pub struct TaskAttempt {
     /// Whether the `avoid` condition held first.
     pub is_lost: bool,
     /// The states before and after the move that spoiled the attempt. Empty if none has.
-    around_spoiling_move: Vec<Arc<Facts>>,
+    around_spoiling_move: Vec<Facts>,
     /// The goals that were reached, if the task is a mission.
     pub(super) mission: Option<MissionProgress>,
 }
@@ -423,7 +423,7 @@ impl TaskAttempt {
 
     /// Whether a condition counts as met in a state. A spoiled attempt keeps only those that it had met before, so it
     /// never looks solved.
-    pub(super) fn meets(&self, condition: &SpannedExpr, facts: &Arc<Facts>) -> bool {
+    pub(super) fn meets(&self, condition: &SpannedExpr, facts: &Facts) -> bool {
         self.around_spoiling_move.iter().chain([facts]).all(|state| condition.is_true(state))
     }
 
@@ -477,11 +477,11 @@ impl TaskAttempt {
 
     /// Notes whether the state that the reader is at spoils the attempt or else meets all conditions.
     fn check_newest_state(&mut self, history: &History, task: &Task) {
-        let facts = Arc::new(self.reader.cluster().facts());
+        let facts = self.reader.cluster().facts();
         if task.is_spoiled_in(&facts) {
             let previous = self.path.iter().nth_back(1).unwrap_or(&self.from);
             let (before, _) = history.replay(*previous);
-            self.around_spoiling_move = vec![Arc::new(before.facts()), facts];
+            self.around_spoiling_move = vec![before.facts(), facts];
             self.is_lost = true;
         } else if task.is_solved_in(&facts) {
             self.solved_after_events = Some(self.event_count());

@@ -241,7 +241,7 @@ impl Runner {
     }
 
     /// The facts at the start of the current task.
-    fn initial_facts(&self) -> &Arc<Facts> {
+    fn initial_facts(&self) -> &Facts {
         &self.played().start_state.facts
     }
 

@@ -7,7 +7,6 @@ use crate::expr::CompiledExpr;
 use crate::i18n::Language;
 use crate::model::Facts;
 use crate::sim::script::ScriptCommand;
-use std::sync::Arc;
 use toml::Spanned;
 
 /// A value in several languages, starting with the lesson's first language.
@@ -80,7 +79,7 @@ pub struct SpannedExpr {
 
 impl SpannedExpr {
     /// Whether the expression holds in a state. False if it cannot be evaluated there.
-    pub fn is_true(&self, facts: &Arc<Facts>) -> bool {
+    pub fn is_true(&self, facts: &Facts) -> bool {
         self.compiled.is_true(facts)
     }
 }

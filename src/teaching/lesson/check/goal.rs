@@ -12,7 +12,6 @@ use crate::sim::script::ScriptCommand;
 use crate::teaching::lesson::explore::{MAX_STATES, SLICE};
 use crate::teaching::lesson::format::{Goal, SpannedCommand, Task};
 use crate::teaching::lesson::playthrough::Playthrough;
-use std::sync::Arc;
 
 /// Tests the goal, if the playthrough reached it.
 pub(super) fn check_goal(checker: &mut Checker<'_>, playthrough: &mut Playthrough) {
@@ -78,7 +77,7 @@ fn check_solution(
             Some(avoid) if attempt.is_lost => (avoid, "check.solution-spoiled"),
             _ => (&goal.win_condition, "check.solution-fails"),
         };
-        checker.report_expr(expr, &Arc::new(run.facts()), UiText::plain(key));
+        checker.report_expr(expr, &run.facts(), UiText::plain(key));
     }
     attempt.solved_after_events
 }

@@ -11,7 +11,6 @@ use crate::teaching::lesson::markup::{key_of_action, plain_lines};
 use crate::teaching::lesson::mission::MissionProgress;
 use crate::teaching::lesson::playthrough::{Playthrough, verb_of};
 use crate::util::text_layout::width;
-use std::sync::Arc;
 
 /// The number of events for which the cluster is left to itself.
 const IDLE_EVENTS: usize = 200;
@@ -51,7 +50,7 @@ pub(super) fn check_mission(checker: &mut Checker<'_>, index: usize, playthrough
     }
 }
 
-fn check_widths(checker: &mut Checker<'_>, mission: &Mission, facts: &Arc<Facts>) {
+fn check_widths(checker: &mut Checker<'_>, mission: &Mission, facts: &Facts) {
     for goal in &mission.goals {
         check_width(checker, &goal.text, GOAL_COLUMNS, facts);
         for miss in &goal.losing_conditions {
@@ -60,7 +59,7 @@ fn check_widths(checker: &mut Checker<'_>, mission: &Mission, facts: &Arc<Facts>
     }
 }
 
-fn check_width(checker: &mut Checker<'_>, text: &Translated<Prose>, most: usize, facts: &Arc<Facts>) {
+fn check_width(checker: &mut Checker<'_>, text: &Translated<Prose>, most: usize, facts: &Facts) {
     for (_, prose) in text.all() {
         let blocks = prose.text.fill(facts, &key_of_action, &|_| None).unwrap_or_default();
         let columns = width(&plain_lines(&blocks).join(" "));
@@ -84,7 +83,7 @@ fn check_solution(checker: &mut Checker<'_>, index: usize, mut progress: Mission
         }
 
         let earlier = progress.clone();
-        let facts_before = Arc::new(run.facts());
+        let facts_before = run.facts();
         if let Err(stop) = run.run(command.clone(), &mut |_| {}) {
             return checker.push(|lesson| lesson.file.stopped(source, stop));
         }
@@ -102,7 +101,7 @@ fn check_solution(checker: &mut Checker<'_>, index: usize, mut progress: Mission
 
     if let Some(unreached) = task.win_conditions.get(progress.goals_reached) {
         let message = UiText::plain("mission.unreached").with("number", progress.goals_reached + 1);
-        checker.report_expr(unreached, &Arc::new(run.facts()), message);
+        checker.report_expr(unreached, &run.facts(), message);
     }
 }
 

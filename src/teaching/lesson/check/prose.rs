@@ -17,13 +17,12 @@ use crate::teaching::lesson::format::{CitedSource, Claims, Lesson, Prose, Task, 
 use crate::teaching::lesson::markup::{PlaceholderContent, Reference, all_action_keys, key_of_action};
 use crate::teaching::lesson::playthrough::{PlayedState, PlayedTask, Playthrough};
 use std::collections::BTreeSet;
-use std::sync::Arc;
 
 /// One text in all its languages, with the rules that apply to it.
 struct Passage<'a> {
     texts: Vec<(Language, &'a Prose)>,
     /// The state in which it is read, if the run got there.
-    facts: Option<&'a Arc<Facts>>,
+    facts: Option<&'a Facts>,
     kind: PassageKind,
 }
 
@@ -48,7 +47,7 @@ impl<'a> Passage<'a> {
         texts: Vec<(Language, &'a Prose)>,
         played_state: Option<&'a PlayedState>,
     ) -> Self {
-        Passage { texts, facts: played_state.map(|played_state| &played_state.facts), kind }
+        Passage { texts, facts: played_state.map(|played_state| &*played_state.facts), kind }
     }
 
     fn general(text: &'a Translated<Prose>) -> Self {
@@ -359,7 +358,7 @@ fn without_strings(expression: &str) -> String {
 }
 
 /// Checks that each value can be computed and that each named key and label exists.
-fn check_values(checker: &mut Checker<'_>, prose: &Prose, facts: Option<&Arc<Facts>>) {
+fn check_values(checker: &mut Checker<'_>, prose: &Prose, facts: Option<&Facts>) {
     for placeholder in &prose.text.placeholders {
         if let Some(error) = placeholder_error(&placeholder.content, facts) {
             checker.report_inside(&prose.source, placeholder.byte_range.start, error);
@@ -367,7 +366,7 @@ fn check_values(checker: &mut Checker<'_>, prose: &Prose, facts: Option<&Arc<Fac
     }
 }
 
-fn placeholder_error(insert: &PlaceholderContent, facts: Option<&Arc<Facts>>) -> Option<Diagnostic> {
+fn placeholder_error(insert: &PlaceholderContent, facts: Option<&Facts>) -> Option<Diagnostic> {
     match insert {
         PlaceholderContent::ActionKey(name) if key_of_action(name).is_none() => {
             Some(Diagnostic::unknown_word("check.key", name, all_action_keys().map(|(name, _)| *name)))
@@ -381,7 +380,7 @@ fn placeholder_error(insert: &PlaceholderContent, facts: Option<&Arc<Facts>>) ->
 }
 
 /// The error in a value that is a constant, cannot be computed in this state, or is missing from a measurement.
-fn value_error(compiled: &CompiledExpr, facts: Option<&Arc<Facts>>) -> Option<Diagnostic> {
+fn value_error(compiled: &CompiledExpr, facts: Option<&Facts>) -> Option<Diagnostic> {
     if !depends_on_run(compiled) {
         return Some(Diagnostic::about_word("check.value-empty", compiled.text()));
     }

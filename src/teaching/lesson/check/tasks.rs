@@ -169,7 +169,7 @@ fn check_avoid(checker: &mut Checker<'_>, index: usize, played: &PlayedTask, pla
     let mut reader = HistoryReader::new(history, fork);
     for moment in path {
         reader.move_to(history, moment);
-        let facts = Arc::new(reader.cluster().facts());
+        let facts = reader.cluster().facts();
         if avoid.is_true(&facts) {
             return checker.report_expr(avoid, &facts, UiText::plain("check.solution-spoiled"));
         }
@@ -183,7 +183,7 @@ fn check_avoid(checker: &mut Checker<'_>, index: usize, played: &PlayedTask, pla
 fn step_key_solves(task: &Task, mut run: Box<dyn Simulation>, order: DeliveryOrder) -> bool {
     let mut replies: Vec<Arc<dyn AnyEnvelope>> = Vec::new();
     for _ in 0..MAX_DELIVERED {
-        let facts = Arc::new(run.facts());
+        let facts = run.facts();
         if task.is_spoiled_in(&facts) {
             return false;
         }

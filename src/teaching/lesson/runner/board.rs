@@ -226,7 +226,7 @@ impl Runner {
         let range = self.animation_range().filter(|_| self.draws_nodes())?;
         let parts = self.shown_parts();
         let caption = self.caption();
-        let revealed = |facts: Facts| self.revealed_chars_of(&caption, &Arc::new(facts));
+        let revealed = |facts: Facts| self.revealed_chars_of(&caption, &facts);
         let (animation, mut overviews) = parts.animate(range.history, (range.from, range.to), &revealed);
 
         // Time can pass after the last event, or without any, and the timers show it.

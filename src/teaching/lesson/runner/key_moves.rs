@@ -69,7 +69,7 @@ impl Runner {
         let Some(turn) = self.learner_run() else { return false };
         let Some(avoid) = &self.task().losing_condition else { return false };
         let mut cluster = turn.run.cluster().fork();
-        cluster.apply(event, cluster.time()).is_ok() && avoid.is_true(&cluster.facts().into())
+        cluster.apply(event, cluster.time()).is_ok() && avoid.is_true(&cluster.facts())
     }
 
     /// Whether the learner can select what a move acts on, and then make it with one key.

@@ -12,7 +12,6 @@ use crate::model::{Facts, UiText};
 use crate::teaching::lesson::format::{Prose, TaskKind, Translated};
 use crate::teaching::lesson::markup::{Block, Span, paragraph};
 use crate::teaching::lesson::sheet::TextRole;
-use std::sync::Arc;
 
 /// Stands in for a number of an unfinished search while a page is measured.
 const PLACEHOLDER_NUMBER: &str = "100000";
@@ -346,12 +345,12 @@ impl Runner {
     }
 
     /// A text in the learner's language, with its placeholders filled from these facts.
-    pub fn fill(&self, text: &Translated<Prose>, facts: &Arc<Facts>) -> Vec<Block> {
+    pub fn fill(&self, text: &Translated<Prose>, facts: &Facts) -> Vec<Block> {
         text.get(self.language).map_or_default(|prose| self.fill_prose(prose, facts))
     }
 
     /// Fills the placeholders of one text. If a value cannot be computed, which the checker reports, the text is empty.
-    pub(super) fn fill_prose(&self, prose: &Prose, facts: &Arc<Facts>) -> Vec<Block> {
+    pub(super) fn fill_prose(&self, prose: &Prose, facts: &Facts) -> Vec<Block> {
         prose.text.fill(facts, &self.placeholder_lookup(), &|_| None).unwrap_or_default()
     }
 

@@ -9,14 +9,13 @@ use crate::diagram::animation::WHOLE_CAPTION;
 use crate::model::Facts;
 use crate::teaching::lesson::format::{Beat, Prose, SpannedExpr};
 use crate::teaching::lesson::markup::{Block, Span};
-use std::sync::Arc;
 
 const CLOSING_QUOTES: [char; 2] = ['”', '’'];
 
 impl Runner {
     /// How many characters of the caption to reveal in this state, or `usize::MAX` for all. Sentences appear one by one
     /// as their claims become true.
-    pub(super) fn revealed_chars_of(&self, caption: &[Block], facts: &Arc<Facts>) -> usize {
+    pub(super) fn revealed_chars_of(&self, caption: &[Block], facts: &Facts) -> usize {
         let Page::Animation { beat: beat_index } = self.page else { return WHOLE_CAPTION };
         if let Some(count) = self.revealed_chars_of_replay(facts) {
             return count;
@@ -39,7 +38,7 @@ impl Runner {
 }
 
 /// The number of characters before the first claim that is false in this state.
-fn chars_before_false_claim(spans: &[&Span], prose: &Prose, beat: &Beat, facts: &Arc<Facts>) -> usize {
+fn chars_before_false_claim(spans: &[&Span], prose: &Prose, beat: &Beat, facts: &Facts) -> usize {
     let mut count = 0;
     // A claim may have several spans. Grouping them evaluates it only once.
     for group in spans.chunk_by(|span, next| span.style.claim_number == next.style.claim_number) {

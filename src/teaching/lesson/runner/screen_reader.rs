@@ -5,7 +5,6 @@
 use super::Runner;
 use crate::diagram::{Diagram, Visibility, change, chart};
 use crate::model::{Distribution, Facts, UiText};
-use std::sync::Arc;
 
 // The positions of the two runs in a twin's list of names.
 const MAIN_RUN: usize = 0;
@@ -13,7 +12,7 @@ const TWIN_RUN: usize = 1;
 
 impl Runner {
     /// One line for each node that has changed since the state `before`. With a twin, each run gets a heading.
-    pub(crate) fn changed_node_lines(&self, before: &Arc<Facts>) -> Vec<String> {
+    pub(crate) fn changed_node_lines(&self, before: &Facts) -> Vec<String> {
         let after = self.facts();
         let show = self.lesson.visibility(self.task_index);
 

@@ -86,9 +86,9 @@ impl<'a> Trial<'a> {
         self.events.push(event);
 
         let facts = self.sim.facts();
-        if self.exercise.is_spoiled(&facts) {
+        if self.exercise.task().is_spoiled_in(&facts) {
             self.outcome = Outcome::Spoiled;
-        } else if self.exercise.is_met(&facts) {
+        } else if self.exercise.task().is_solved_in(&facts) {
             self.outcome = Outcome::Solved;
         }
     }

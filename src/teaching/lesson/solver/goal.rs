@@ -8,6 +8,7 @@ use super::moves::request_value;
 use crate::expr::CompiledExpr;
 use crate::model::{Command, Diagnostic, Facts, NodeId, NodeSet};
 use crate::search::{ConditionSet, GoalDependencies, SearchGoal};
+use crate::teaching::lesson::format::SpannedExpr;
 
 /// The indexes of what a search can find in a state.
 pub(super) const SOLVED: usize = 0;
@@ -28,37 +29,23 @@ const PLAIN_FACTS: [&str; 11] = [
 ];
 
 impl Exercise {
-    /// The conditions that must all hold.
-    fn conditions(&self) -> impl Iterator<Item = &CompiledExpr> {
-        self.task().win_conditions.iter().map(|condition| &condition.compiled)
-    }
-
     /// The `avoid` condition, if a search stops at it. It cannot if that depends on how a state was reached.
-    fn searched_avoid(&self) -> Option<&CompiledExpr> {
-        let avoid = &self.task().losing_condition.as_ref()?.compiled;
-        let reads_path = avoid.names().contains("last_rules");
+    fn searched_avoid(&self) -> Option<&SpannedExpr> {
+        let avoid = self.task().losing_condition.as_ref()?;
+        let reads_path = avoid.compiled.names().contains("last_rules");
         if reads_path { None } else { Some(avoid) }
     }
 
     fn searched_expressions(&self) -> impl Iterator<Item = &CompiledExpr> {
-        self.conditions().chain(self.searched_avoid())
-    }
-
-    /// Whether the state fails the attempt for good.
-    pub(super) fn is_spoiled(&self, facts: &Facts) -> bool {
-        self.task().losing_condition.as_ref().is_some_and(|avoid| holds(&avoid.compiled, facts))
-    }
-
-    pub(super) fn is_met(&self, facts: &Facts) -> bool {
-        self.conditions().all(|condition| holds(condition, facts))
+        self.task().win_conditions.iter().chain(self.searched_avoid()).map(|expr| &expr.compiled)
     }
 
     /// Whether a condition is false and reads nothing but crashed nodes, so that only a restart can change it.
     pub(super) fn needs_restart(&self, facts: &Facts) -> bool {
         let down = facts.down();
-        self.conditions().any(|condition| {
-            let is_frozen = condition.names().iter().all(|name| is_one_of(name, down));
-            is_frozen && !holds(condition, facts)
+        self.task().win_conditions.iter().any(|condition| {
+            let is_frozen = condition.compiled.names().iter().all(|name| is_one_of(name, down));
+            is_frozen && !condition.is_true(facts)
         })
     }
 }
@@ -66,11 +53,6 @@ impl Exercise {
 /// Whether a name in an expression is that of one of these nodes.
 fn is_one_of(name: &str, nodes: NodeSet) -> bool {
     name.parse::<NodeId>().is_ok_and(|node| nodes.contains(node))
-}
-
-/// As for the learner's own moves, a condition that cannot be evaluated is false.
-fn holds(condition: &CompiledExpr, facts: &Facts) -> bool {
-    condition.is_true(facts)
 }
 
 impl SearchGoal for Exercise {
@@ -109,9 +91,9 @@ impl SearchGoal for Exercise {
     }
 
     fn met_conditions(&self, facts: Facts) -> Result<ConditionSet, Diagnostic> {
-        if self.searched_avoid().is_some_and(|avoid| holds(avoid, &facts)) {
+        if self.searched_avoid().is_some_and(|avoid| avoid.is_true(&facts)) {
             return Ok(ConditionSet::default().with(SPOILED));
         }
-        Ok(ConditionSet::first_n(self.is_met(&facts).into()))
+        Ok(ConditionSet::first_n(self.task().is_solved_in(&facts).into()))
     }
 }

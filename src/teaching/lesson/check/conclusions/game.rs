@@ -15,7 +15,6 @@ use crate::teaching::lesson::solver::moves::request_value;
 use crate::util::rng::Rng;
 use std::cell::Cell;
 use std::ops::ControlFlow::{self, Break, Continue};
-use std::sync::Arc;
 
 /// The most deliveries in one [`Move::DeliverAmong`].
 const MAX_DELIVERIES: usize = 60;
@@ -42,7 +41,7 @@ pub(super) enum Move {
 pub(super) struct Win {
     /// The moves that were made. Each is an undo or a single event.
     pub moves: Vec<Move>,
-    pub facts: Arc<Facts>,
+    pub facts: Facts,
     pub fingerprint: u128,
 }
 
@@ -252,7 +251,7 @@ impl Run<'_> {
 
     fn judge(&mut self) -> Flow {
         let task = self.game.task;
-        let facts = Arc::new(self.sim.facts());
+        let facts = self.sim.facts();
         if task.is_spoiled_in(&facts) {
             return Break(None);
         }
