@@ -244,7 +244,7 @@ fn expressions(lesson: &Lesson) -> Vec<&SpannedExpr> {
         found.extend(claims.map(|(_, expr)| expr));
         // The conditions of a goal are parts of its `reach`.
         if task.goal.is_none() {
-            found.extend(&task.win_conditions);
+            found.extend(task.win_conditions.iter());
         }
         found.extend(task.options.iter().map(|option| &option.correct_when));
     }

@@ -176,7 +176,7 @@ pub struct Task {
     /// The options of a prediction. Empty for other tasks.
     pub options: Vec<AnswerOption>,
     /// The conditions that the learner must reach in an exercise.
-    pub win_conditions: Vec<SpannedExpr>,
+    pub win_conditions: Arc<[SpannedExpr]>,
     /// A sentence for each condition of `win_conditions`.
     pub condition_texts: Translated<Vec<Prose>>,
     /// The conclusion.
@@ -217,7 +217,7 @@ impl Task {
             text,
             beats: Vec::new(),
             options: Vec::new(),
-            win_conditions: Vec::new(),
+            win_conditions: Arc::default(),
             condition_texts: Translated::default(),
             conclusion: Translated::default(),
             hints: Translated::default(),

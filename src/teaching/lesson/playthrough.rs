@@ -439,7 +439,7 @@ impl TaskAttempt {
         let path = self.after_start(&whole_path);
 
         if let Some(mission) = &mut self.mission {
-            mission.update_to(session, &task.win_conditions);
+            mission.update_to(session);
             if mission.is_solved() {
                 self.solved_after_events.get_or_insert(path.len() as u64);
             }

@@ -6,7 +6,7 @@ use crate::model::{Facts, UiText};
 use crate::session::Session;
 use crate::sim::script::ScriptCommand;
 use crate::teaching::lesson::format::Mission;
-use crate::teaching::lesson::format::{Prose, SpannedCommand, Task, Translated};
+use crate::teaching::lesson::format::{Prose, SpannedCommand, Translated};
 use crate::teaching::lesson::markup::{key_of_action, plain_lines};
 use crate::teaching::lesson::mission::MissionProgress;
 use crate::teaching::lesson::playthrough::{Playthrough, verb_of};
@@ -37,14 +37,14 @@ pub(super) fn check_mission(checker: &mut Checker<'_>, index: usize, playthrough
     }
 
     let Some(mut progress) = MissionProgress::begin(lesson, index, &new_run()) else { return };
-    progress.check_up_to(begin.facts.step, &task.win_conditions, |_| Facts::clone(&begin.facts));
+    progress.check_up_to(begin.facts.step, |_| Facts::clone(&begin.facts));
     if progress.goals_reached > 0 {
         return checker.report_expr(first_goal, &begin.facts, UiText::plain("mission.starts-reached"));
     }
 
     check_solution(checker, index, progress.clone(), new_run());
-    if waiting_solves(task, progress.clone(), new_run(), take_step)
-        || waiting_solves(task, progress, new_run(), play_phase)
+    if waiting_solves(progress.clone(), new_run(), take_step)
+        || waiting_solves(progress, new_run(), play_phase)
     {
         checker.report(&task.id.span(), UiText::plain("mission.solves-itself"));
     }
@@ -90,7 +90,7 @@ fn check_solution(checker: &mut Checker<'_>, index: usize, mut progress: Mission
         if progress.is_before_start(&run) {
             return checker.report(&source.span(), UiText::plain("mission.back-too-far"));
         }
-        progress.update_to(&run, &task.win_conditions);
+        progress.update_to(&run);
 
         let has_reached_goal =
             progress.goals_reached > earlier.goals_reached && !matches!(command, ScriptCommand::Back(_));
@@ -107,7 +107,6 @@ fn check_solution(checker: &mut Checker<'_>, index: usize, mut progress: Mission
 
 /// Whether repeating one way of letting the cluster run reaches all goals. `advance` returns false once that is in vain.
 fn waiting_solves(
-    task: &Task,
     mut progress: MissionProgress,
     mut run: Session,
     advance: fn(&mut Session) -> bool,
@@ -118,7 +117,7 @@ fn waiting_solves(
         can_continue = advance(&mut run) && run.history().cursor() != earlier;
     }
 
-    progress.update_to(&run, &task.win_conditions);
+    progress.update_to(&run);
     progress.is_solved()
 }
 

@@ -123,7 +123,7 @@ fn check_exercise(checker: &mut Checker<'_>, index: usize, played: &PlayedTask, 
                 UiText::plain("check.act-done"),
             );
         }
-        for condition in &task.win_conditions {
+        for condition in task.win_conditions.iter() {
             if checker.holds(condition, &played.end_state().facts) == Some(false) {
                 return checker.report_expr(
                     condition,

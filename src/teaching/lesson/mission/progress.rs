@@ -23,6 +23,8 @@ use std::sync::Arc;
 #[derive(Clone, Debug)]
 pub(crate) struct MissionProgress {
     mission: Arc<Mission>,
+    /// The condition that reaches each goal.
+    pub conditions: Arc<[SpannedExpr]>,
     /// The state in which the mission begins.
     pub start: MomentId,
     start_facts: Arc<Facts>,
@@ -108,13 +110,14 @@ impl MissionProgress {
         let mission = lesson.tasks.get(task)?.mission.clone()?;
         let start = run.history().cursor();
         let start_facts = Arc::new(run.facts());
-        let conditions = &lesson.tasks[task].win_conditions;
+        let conditions = lesson.tasks[task].win_conditions.clone();
         let early_goal = conditions.len().checked_sub(1).filter(|_| mission.allows_endings_in_any_order);
         let early_stretch = early_goal
             .map(|goal| Stretch::begin(goal, &conditions[goal], &mission.goals[goal], &start_facts));
 
         let mut progress = MissionProgress {
             mission,
+            conditions,
             start,
             followed: start,
             next_step: start_facts.step + 1,
@@ -130,27 +133,27 @@ impl MissionProgress {
             unaided_endings: Vec::new(),
             goals_before_first_autoplay: 0,
         };
-        progress.open_goal(0, &start_facts, conditions);
+        progress.open_goal(0, &start_facts);
         Some(progress)
     }
 
     /// Checks a restored run, and the goals that were saved with it. Those that it need not show are taken on trust.
-    pub fn resume(&mut self, run: &Session, reached: usize, early: bool, conditions: &[SpannedExpr]) {
+    pub fn resume(&mut self, run: &Session, reached: usize, early: bool) {
         let start_facts = self.start_facts.clone();
         self.has_second_ending_early = early && self.mission.allows_endings_in_any_order;
-        let is_won_without_moves = reached == conditions.len() && run.history().cursor() == self.start;
+        let is_won_without_moves = reached == self.conditions.len() && run.history().cursor() == self.start;
         if self.has_second_ending_early {
-            self.update_to(run, conditions);
+            self.update_to(run);
         } else if self.mission.undo_reopens_goals && !is_won_without_moves {
             let kept = self.mission.goals.iter().take(reached + 1).rposition(|goal| goal.keeps_earlier_goals);
             self.stretches.clear();
-            self.open_goal(kept.unwrap_or(0), &start_facts, conditions);
-            self.update_to(run, conditions);
+            self.open_goal(kept.unwrap_or(0), &start_facts);
+            self.update_to(run);
             if kept == Some(reached) && self.followed != self.start {
                 self.ending_step = Some(run.history().depth(self.followed));
             }
         } else {
-            self.open_goal(reached, &start_facts, conditions);
+            self.open_goal(reached, &start_facts);
             self.followed = run.history().cursor();
             self.next_step = run.history().depth(self.followed) + 1;
         }
@@ -255,7 +258,7 @@ impl MissionProgress {
     }
 
     /// Follows a run to its current state, wherever in its history that is.
-    pub fn update_to(&mut self, run: &Session, conditions: &[SpannedExpr]) {
+    pub fn update_to(&mut self, run: &Session) {
         let history = run.history();
         let cursor = history.cursor();
         if cursor == self.followed || self.is_solved() || !history.is_ancestor(self.start, cursor) {
@@ -269,7 +272,7 @@ impl MissionProgress {
         self.goals_before_first_autoplay = self.goals_before_first_autoplay.min(self.reached_count());
 
         let mut reader = None;
-        self.check_up_to(history.depth(cursor), conditions, |step| {
+        self.check_up_to(history.depth(cursor), |step| {
             let moment = history.moment_at(history.branch_of(cursor), step).unwrap_or(cursor);
             if moment == cursor {
                 return run.facts();
@@ -300,49 +303,44 @@ impl MissionProgress {
     }
 
     /// Checks the new states of a path, and its last one in any case. `facts_at` returns the state after a step.
-    pub fn check_up_to(
-        &mut self,
-        last_step: u64,
-        conditions: &[SpannedExpr],
-        mut facts_at: impl FnMut(u64) -> Facts,
-    ) {
+    pub fn check_up_to(&mut self, last_step: u64, mut facts_at: impl FnMut(u64) -> Facts) {
         self.next_step = self.next_step.min(last_step);
         while self.next_step <= last_step && !self.stretches.is_empty() {
-            self.check_state(&facts_at(self.next_step), conditions);
+            self.check_state(&facts_at(self.next_step));
         }
     }
 
     /// Checks the state that follows the last one, and returns whether it reaches an ending. The check stops there,
     /// because the next goal may need the earlier states again.
-    pub fn reaches_ending(&mut self, facts: &Facts, conditions: &[SpannedExpr]) -> bool {
+    pub fn reaches_ending(&mut self, facts: &Facts) -> bool {
         let kept_before = self.goals_kept_after_undo();
         while self.next_step <= facts.step
             && !self.stretches.is_empty()
             && self.goals_kept_after_undo() == kept_before
         {
-            self.check_state(facts, conditions);
+            self.check_state(facts);
         }
         self.goals_kept_after_undo() > kept_before
     }
 
     /// Checks the state after `next_step` against the current goal.
-    fn check_state(&mut self, facts: &Facts, conditions: &[SpannedExpr]) {
+    fn check_state(&mut self, facts: &Facts) {
         let Some(stretch) = self.stretches.last_mut() else { return };
-        let reach = &conditions[stretch.goal];
+        let reach = &self.conditions[stretch.goal];
         stretch.observe(reach, &self.mission.goals[stretch.goal], facts);
 
         if stretch.reach.holds(&reach.compiled, facts) {
             // The same state may reach the next goal too.
-            self.open_goal(self.goals_reached + 1, &Arc::new(facts.clone()), conditions);
+            self.open_goal(self.goals_reached + 1, &Arc::new(facts.clone()));
         } else {
-            self.check_early_ending(facts, conditions);
+            self.check_early_ending(facts);
             self.next_step += 1;
         }
     }
 
-    fn check_early_ending(&mut self, facts: &Facts, conditions: &[SpannedExpr]) {
+    fn check_early_ending(&mut self, facts: &Facts) {
         let Some(stretch) = &mut self.early_stretch else { return };
-        let reach = &conditions[stretch.goal];
+        let reach = &self.conditions[stretch.goal];
         stretch.observe(reach, &self.mission.goals[stretch.goal], facts);
 
         if stretch.reach.holds(&reach.compiled, facts) {
@@ -358,7 +356,7 @@ impl MissionProgress {
     }
 
     /// Makes the goal with this index the current one, in the state that has reached the one before it.
-    fn open_goal(&mut self, index: usize, facts: &Arc<Facts>, conditions: &[SpannedExpr]) {
+    fn open_goal(&mut self, index: usize, facts: &Arc<Facts>) {
         self.goals_reached = index;
         if self.early_stretch.take_if(|stretch| stretch.goal == index).is_some()
             && self.has_second_ending_early
@@ -378,7 +376,7 @@ impl MissionProgress {
             }
         }
 
-        self.stretches.push(Stretch::begin(index, &conditions[index], goal, before));
+        self.stretches.push(Stretch::begin(index, &self.conditions[index], goal, before));
     }
 
     /// Why the learner should go back from a state on the checked path, if they should.

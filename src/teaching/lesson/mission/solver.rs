@@ -16,10 +16,9 @@ use crate::sim::Simulation;
 use crate::sim::history::{History, HistoryReader, MomentId};
 use crate::sim::script::resolve::event_of;
 use crate::sim::script::{MessageSelector, ScriptCommand};
-use crate::teaching::lesson::format::{Lesson, SpannedExpr};
+use crate::teaching::lesson::format::Task;
 use crate::util::tasks::{block_on, yield_now};
 use std::mem::replace;
-use std::sync::Arc;
 
 /// The number of events after which the search takes the start of the mission.
 const MAX_EVENTS: usize = 8_000;
@@ -78,46 +77,22 @@ impl WinningScript {
         self.steps.get(path.len()).filter(|_| has_followed)
     }
 
-    /// The rest of the way with these arrivals in place of its next command, if it still reaches its ending. Unless they
-    /// leave no message that can arrive, they must reach it by themselves.
-    pub fn with_deliveries_instead(
+    /// The way from the end of the run with a substitute for its next command, if it still reaches its ending. Unless it
+    /// `keeps_rest` of its commands, the substitute must reach that by itself.
+    pub fn with_next_command(
         &self,
-        arrivals: &[Event],
-        are_all: bool,
+        substitute: ScriptCommand,
+        keeps_rest: bool,
         run: &Session,
         progress: &MissionProgress,
-        conditions: &[SpannedExpr],
     ) -> Option<WinningScript> {
         let (_, command) = self.next_step(run.history(), progress)?;
-        let rest = if are_all { &self.script[command + 1..] } else { &[] };
-        let script = [&[ScriptCommand::AtEachNode(arrivals.to_vec())], rest].concat();
-        self.replaced_by(&script, run, progress, conditions)
-    }
+        let rest = if keeps_rest { &self.script[command + 1..] } else { &[] };
+        let script = [&[substitute], rest].concat();
 
-    /// The rest of the way with this move in place of its next command, if it still reaches its ending.
-    pub fn with_move_instead(
-        &self,
-        event: Event,
-        run: &Session,
-        progress: &MissionProgress,
-        conditions: &[SpannedExpr],
-    ) -> Option<WinningScript> {
-        let (_, command) = self.next_step(run.history(), progress)?;
-        let script = [&[event.into()], &self.script[command + 1..]].concat();
-        self.replaced_by(&script, run, progress, conditions)
-    }
-
-    /// The way that a script takes from the end of the run, if that reaches the same ending.
-    fn replaced_by(
-        &self,
-        script: &[ScriptCommand],
-        run: &Session,
-        progress: &MissionProgress,
-        conditions: &[SpannedExpr],
-    ) -> Option<WinningScript> {
-        let mut search = Search::new(conditions, progress.clone(), &[]);
+        let mut search = Search::new(progress.clone(), &[]);
         search.aim_at(self.ending);
-        block_on(search.try_script(&Position::at_end_of(run), script))
+        block_on(search.try_script(&Position::at_end_of(run), &script))
     }
 }
 
@@ -150,8 +125,7 @@ impl Position {
 
 /// Starts a search from the learner's run, which `progress` has followed. `new_run` is at the start of the mission.
 pub(crate) fn find_winning_script(
-    lesson: Arc<Lesson>,
-    task: usize,
+    task: &Task,
     new_run: Session,
     run: &Session,
     progress: &MissionProgress,
@@ -160,13 +134,12 @@ pub(crate) fn find_winning_script(
     let present = Position::at_end_of(run);
     let earlier = phase_starts(history, progress.start);
     let start = Position::new(progress.start, new_run.cluster().fork());
-    let solutions = Solution::one_per_ending(&lesson.tasks[task], new_run);
+    let solutions = Solution::one_per_ending(task, new_run);
     let is_missed = progress.met_losing_condition(&run.facts()).is_some();
     let progress = progress.clone();
 
     async move {
-        let conditions = &lesson.tasks[task].win_conditions;
-        let mut search = Search::new(conditions, progress, &solutions);
+        let mut search = Search::new(progress, &solutions);
         let way = if is_missed && let Some(way) = search.go_back(&earlier, &start).await {
             way
         } else if let Some(way) = search.try_present(&present).await {
@@ -204,7 +177,6 @@ fn phase_starts(history: &History, start: MomentId) -> Vec<Position> {
 }
 
 struct Search<'a> {
-    conditions: &'a [SpannedExpr],
     /// The progress at the end of the learner's run.
     progress: MissionProgress,
     solutions: &'a [Solution],
@@ -217,12 +189,8 @@ struct Search<'a> {
 }
 
 impl<'a> Search<'a> {
-    fn new(
-        conditions: &'a [SpannedExpr],
-        progress: MissionProgress,
-        solutions: &'a [Solution],
-    ) -> Search<'a> {
-        Search { conditions, progress, solutions, events: 0, recast_events: 0, ending: None }
+    fn new(progress: MissionProgress, solutions: &'a [Solution]) -> Search<'a> {
+        Search { progress, solutions, events: 0, recast_events: 0, ending: None }
     }
 
     /// Accepts only one ending from now on, and renews the limits.
@@ -413,9 +381,9 @@ impl<'a> Search<'a> {
                 way.steps.push((event, way.script.len() - 1));
 
                 let facts = sim.facts();
-                if progress.reaches_ending(&facts, self.conditions) {
+                if progress.reaches_ending(&facts) {
                     if progress.has_second_ending_early != had_early_ending {
-                        way.ending = self.conditions.len() - 1;
+                        way.ending = progress.conditions.len() - 1;
                     }
                     return self.ending.is_none_or(|wanted| wanted == way.ending).then_some(way);
                 }

@@ -29,8 +29,8 @@ impl LessonReader {
         }
 
         let has_all_goals = parsed_goals.iter().all(Option::is_some);
-        let (conditions, goals): (_, Vec<MissionGoal>) = parsed_goals.into_iter().flatten().unzip();
-        task.win_conditions = conditions;
+        let (conditions, goals): (Vec<_>, Vec<MissionGoal>) = parsed_goals.into_iter().flatten().unzip();
+        task.win_conditions = conditions.into();
 
         let allows_endings_in_any_order: bool = fields.optional("any_order");
         let second_ending = goals.iter().position(|goal| goal.keeps_earlier_goals);

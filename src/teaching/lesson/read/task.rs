@@ -197,11 +197,10 @@ impl LessonReader {
         let conditions = goal.win_condition.compiled.condition_texts();
         task.condition_texts = self.read_aims(aims, &conditions);
         let Grammar { profile, nodes, .. } = self.grammar;
-        for condition in &conditions {
-            if let Ok(compiled) = CompiledExpr::new(condition, profile, nodes) {
-                task.win_conditions.push(SpannedExpr { compiled, source: goal.win_condition.source.clone() });
-            }
-        }
+        let compiled = conditions.iter().filter_map(|text| CompiledExpr::new(text, profile, nodes).ok());
+        let source = &goal.win_condition.source;
+        task.win_conditions =
+            compiled.map(|compiled| SpannedExpr { compiled, source: source.clone() }).collect();
         Some(Task { goal: Some(goal), ..task })
     }
 

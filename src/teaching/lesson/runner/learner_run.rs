@@ -47,7 +47,7 @@ impl Runner {
         let Some(descriptions) = task.condition_texts.get(self.language) else { return Vec::new() };
 
         let mut aims = Vec::new();
-        for (description, condition) in descriptions.iter().zip(&task.win_conditions) {
+        for (description, condition) in descriptions.iter().zip(task.win_conditions.iter()) {
             let is_met = match self.current_turn() {
                 Some(turn) => turn.attempt.meets(condition, &facts),
                 None => condition.is_true(&facts),

@@ -9,6 +9,7 @@ use super::Runner;
 use crate::model::{Event, Facts, NodeFacts, UiText};
 use crate::session::Session;
 use crate::sim::history::MomentId;
+use crate::sim::script::ScriptCommand;
 use crate::teaching::lesson::format::MissionGoal;
 use crate::teaching::lesson::markup::Block;
 pub(crate) use crate::teaching::lesson::mission::solver::Suggestion;
@@ -120,7 +121,7 @@ impl Runner {
     ) -> Option<impl Future<Output = Option<WinningScript>> + use<>> {
         let progress = self.mission_progress()?;
         let new_run = self.playthrough.run.copy_until(self.played().start_state.moment);
-        Some(solver::find_winning_script(self.lesson.clone(), self.task_index, new_run, run, progress))
+        Some(solver::find_winning_script(self.task(), new_run, run, progress))
     }
 
     pub(crate) fn set_winning_script(&mut self, way: Option<WinningScript>) {
@@ -132,17 +133,15 @@ impl Runner {
         hints.way = way;
     }
 
-    /// Continues the way with these arrivals in place of its own, if it still wins then. Returns whether it does.
+    /// Continues the way with these arrivals in place of its own, if it still wins then. Returns whether it does. Unless
+    /// they leave no message that can arrive, they must win by themselves.
     pub(crate) fn adopt_delivery_order(&mut self, run: &Session, arrivals: &[Event], are_all: bool) -> bool {
         let (Some(way), Some(progress)) = (&self.progress().mission_hints.way, self.mission_progress())
         else {
             return false;
         };
-        let Some(way) =
-            way.with_deliveries_instead(arrivals, are_all, run, progress, &self.task().win_conditions)
-        else {
-            return false;
-        };
+        let deliveries = ScriptCommand::AtEachNode(arrivals.to_vec());
+        let Some(way) = way.with_next_command(deliveries, are_all, run, progress) else { return false };
         self.set_winning_script(Some(way));
         true
     }
@@ -157,7 +156,8 @@ impl Runner {
 
         let way = self.progress().mission_hints.way.as_ref()?;
         let request = Event::Request(node, new_value.into());
-        way.with_move_instead(request, run, self.mission_progress()?, &self.task().win_conditions)
+        let keeps_rest = true;
+        way.with_next_command(request.into(), keeps_rest, run, self.mission_progress()?)
     }
 
     /// What to do next, on a way that the run follows or that has just been found for it.

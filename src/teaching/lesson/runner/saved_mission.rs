@@ -147,12 +147,7 @@ impl Runner {
             turn.run.run(command, &mut |_| {}).ok()?;
         }
 
-        turn.attempt.mission.as_mut()?.resume(
-            &turn.run,
-            reached,
-            saved.has_second_ending_early,
-            &task.win_conditions,
-        );
+        turn.attempt.mission.as_mut()?.resume(&turn.run, reached, saved.has_second_ending_early);
         turn.attempt.check_new_states(&turn.run, task);
         (turn.goals_reached() >= reached).then_some(turn)
     }

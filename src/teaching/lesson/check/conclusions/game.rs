@@ -259,7 +259,7 @@ impl Run<'_> {
         let is_solved = match &mut self.mission {
             Some(progress) => {
                 let first_step = facts.step - self.earlier.len() as u64;
-                progress.check_up_to(facts.step, &task.win_conditions, |step| {
+                progress.check_up_to(facts.step, |step| {
                     self.earlier.get((step - first_step) as usize).unwrap_or(&self.sim).facts()
                 });
                 progress.is_solved()
