@@ -62,17 +62,13 @@ pub(crate) struct Loss {
     /// Whether that is established at least after the learner's last move.
     pub is_proved_after_last_move: bool,
     /// Whether a way with other keys than the task's clears a move of blame.
-    counts_all_keys: bool,
+    pub counts_all_keys: bool,
     /// A run that begins with those moves, and has no way from there to its end. It is empty until the earlier moves
     /// have been examined, any of which may have lost the task.
     examined: Vec<Event>,
 }
 
 impl Loss {
-    pub fn counting_all_keys(self, counts_all_keys: bool) -> Loss {
-        Loss { counts_all_keys, ..self }
-    }
-
     pub fn is_losing_move_known(&self) -> bool {
         !self.examined.is_empty()
     }

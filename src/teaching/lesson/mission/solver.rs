@@ -17,6 +17,7 @@ use crate::sim::history::{History, HistoryReader, MomentId};
 use crate::sim::script::resolve::event_of;
 use crate::sim::script::{MessageSelector, ScriptCommand};
 use crate::teaching::lesson::format::Task;
+use crate::teaching::lesson::solver::moves::heals_nothing;
 use crate::util::tasks::{block_on, yield_now};
 use std::mem::replace;
 
@@ -371,7 +372,7 @@ impl<'a> Search<'a> {
                     ScriptCommand::AtEachNode(events) => events.get(index).cloned(),
                     _ => event_of(command, &*sim).and_then(Result::ok),
                 };
-                let Some(event) = event.filter(|event| is_useful(event, &*sim)) else { break };
+                let Some(event) = event.filter(|event| !heals_nothing(event, &*sim)) else { break };
                 if sim.apply(&event, from.time).is_err() {
                     break;
                 }
@@ -421,9 +422,4 @@ fn with_healing(script: &[ScriptCommand]) -> Vec<&ScriptCommand> {
         commands.push(command);
     }
     commands
-}
-
-/// The simulation also heals a network that is whole, but no hint should ask for that.
-fn is_useful(event: &Event, sim: &dyn Simulation) -> bool {
-    !matches!(event, Event::Heal(_)) || sim.facts().has_cuts()
 }

@@ -84,10 +84,11 @@ impl Guidance {
                 self.can_follow_author = way.author_solution_still_wins;
                 self.known_solution = way.run;
             }
-            Assessment::Lost(loss) => {
+            Assessment::Lost(mut loss) => {
                 // The learner goes back to where the task's own moves win, so the hints should use those.
                 self.known_solution = self.offered_solution.clone();
-                self.loss = Some(loss.counting_all_keys(self.has_shown_other_keys));
+                loss.counts_all_keys = self.has_shown_other_keys;
+                self.loss = Some(loss);
             }
         }
     }

@@ -7,7 +7,7 @@
 
 use super::Exercise;
 use super::goal::SOLVED;
-use super::moves::{MoveKinds, is_searched, request_value, verb_of_event};
+use super::moves::{MoveKinds, heals_nothing, is_searched, request_value, verb_of_event};
 use crate::model::Event;
 use crate::search::{Bounds, SearchEnd, SearchGoal};
 use crate::sim::Simulation;
@@ -102,7 +102,7 @@ impl<'a> Trial<'a> {
             if matches!(command, ScriptCommand::Settle) {
                 self.deliver_all();
             } else if let Some(Ok(event)) = event_of(command, &*self.sim)
-                && !self.heals_nothing(&event)
+                && !heals_nothing(&event, &*self.sim)
             {
                 self.apply(event, self.sim.time());
             }
@@ -111,16 +111,10 @@ impl<'a> Trial<'a> {
         self
     }
 
-    /// The simulation accepts such an event, but no key makes it.
-    fn heals_nothing(&self, event: &Event) -> bool {
-        matches!(event, Event::Heal(_)) && !self.sim.facts().has_cuts()
-    }
-
     /// Unlike `settle`, this leaves a message in flight if it cannot arrive.
     fn deliver_all(&mut self) {
         for _ in 0..MAX_DELIVERIES {
-            let oldest =
-                self.sim.enabled_events().into_iter().find(|event| matches!(event, Event::Deliver(_)));
+            let oldest = deliveries(&*self.sim).next();
             match oldest {
                 Some(event) if self.outcome == Outcome::Open => self.apply(event, self.sim.time()),
                 _ => return,
@@ -167,9 +161,8 @@ impl<'a> SolutionFinder<'a> {
 
     /// One of the task's moves that wins at once. A known solution may take a detour.
     fn winning_move(&self, from: &dyn Simulation) -> Option<Event> {
-        let deliveries = from.enabled_events().into_iter().filter(|event| matches!(event, Event::Deliver(_)));
-        let mut available =
-            self.offered_actions(from).into_iter().chain(deliveries).filter(|event| self.is_available(event));
+        let moves = self.offered_actions(from).into_iter().chain(deliveries(from));
+        let mut available = moves.filter(|event| self.is_available(event));
         available.find(|event| self.outcome_after(event, from) == Outcome::Solved)
     }
 
@@ -493,6 +486,11 @@ impl<'a> SolutionFinder<'a> {
         }
         script
     }
+}
+
+/// The deliveries that are possible, the oldest first.
+fn deliveries(sim: &dyn Simulation) -> impl Iterator<Item = Event> + use<> {
+    sim.enabled_events().into_iter().filter(|event| matches!(event, Event::Deliver(_)))
 }
 
 /// The first delivery from this index on that is followed by one of a higher term or ballot, of the same type and route.

@@ -6,6 +6,7 @@
 use super::Exercise;
 use crate::model::{Command, Event, MAX_NODES, NodeId, NodeSet};
 use crate::search::{Bounds, Granularity};
+use crate::sim::Simulation;
 use crate::sim::script::ScriptCommand;
 use crate::teaching::lesson::format::{Lesson, Task};
 use crate::teaching::lesson::playthrough::verb_of;
@@ -85,6 +86,11 @@ pub(super) fn is_searched(event: &Event) -> bool {
         event,
         Event::Deliver(_) | Event::Drop(_) | Event::Timeout(..) | Event::Crash(_) | Event::Restart(_)
     )
+}
+
+/// The simulation also heals a network that is whole, but no key does that, and no hint should ask for it.
+pub(crate) fn heals_nothing(event: &Event, sim: &dyn Simulation) -> bool {
+    matches!(event, Event::Heal(_)) && !sim.facts().has_cuts()
 }
 
 /// The verb of the key that causes an event in a lesson, other than a delivery. One key both cuts and heals.

@@ -4,7 +4,7 @@
 //! because a move is often followed by all messages, or by those that it causes within one majority. The seed is fixed,
 //! so the result is always the same.
 
-use super::{MAX_DELIVERIES, Outcome, SolutionFinder, Trial};
+use super::{MAX_DELIVERIES, Outcome, SolutionFinder, Trial, deliveries};
 use crate::model::{Event, NodeId, NodeSet};
 use crate::sim::Simulation;
 use crate::util::rng::Rng;
@@ -41,12 +41,7 @@ impl SolutionFinder<'_> {
 
     fn make_random_move(&self, trial: &mut Trial<'_>, rng: &mut Rng) {
         let events = if rng.chance(SINGLE_DELIVERY_PERCENT) {
-            trial
-                .sim
-                .enabled_events()
-                .into_iter()
-                .filter(|event| matches!(event, Event::Deliver(_)))
-                .collect()
+            deliveries(&*trial.sim).collect()
         } else {
             self.offered_actions(&*trial.sim)
         };
