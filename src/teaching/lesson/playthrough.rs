@@ -11,7 +11,6 @@ use super::format::{Beat, Lesson, SpannedCommand, SpannedExpr, StartPoint, Task,
 use super::mission::MissionProgress;
 use crate::model::{Diagnostic, Facts, Measurement, UiText};
 use crate::session::Session;
-use crate::sim::Simulation;
 use crate::sim::history::History;
 use crate::sim::history::{HistoryReader, MomentId};
 use crate::sim::script::ScriptCommand;
@@ -115,12 +114,6 @@ impl Playthrough {
     pub(super) fn twin_in(&self, task: usize) -> Option<(&History, &PlayedTwin)> {
         let played = self.twins.get(task)?.as_ref()?;
         Some((self.twin_runs[played.run_index].history(), played))
-    }
-
-    /// The cluster of the lesson's run at a moment.
-    pub(super) fn cluster_at(&self, moment: MomentId) -> Box<dyn Simulation> {
-        let (cluster, _) = self.run.history().replay(moment);
-        cluster
     }
 
     /// Whether every beat of every task was played.
@@ -435,15 +428,18 @@ impl TaskAttempt {
     /// Checks the states on the current path that have not been checked yet.
     pub fn check_new_states(&mut self, session: &Session, task: &Task) {
         let history = session.history();
-        let whole_path = history.path(history.cursor());
-        let path = self.after_start(&whole_path);
+        let (fork, mut path) = history.path_between(self.from, history.cursor());
+        if fork != self.from {
+            // The learner has gone back past the start of the attempt.
+            path.clear();
+        }
 
         if let Some(mission) = &mut self.mission {
             mission.update_to(session);
             if mission.is_solved() {
                 self.solved_after_events.get_or_insert(path.len() as u64);
             }
-            self.path = path.to_vec();
+            self.path = path;
             return;
         }
 
@@ -461,17 +457,6 @@ impl TaskAttempt {
             if self.solved_after_events.is_none() && !self.is_lost {
                 self.check_newest_state(history, task);
             }
-        }
-    }
-
-    /// The part of a path that follows the start of the attempt.
-    fn after_start<'p>(&self, path: &'p [MomentId]) -> &'p [MomentId] {
-        match path.iter().position(|moment| *moment == self.from) {
-            Some(start) => &path[start + 1..],
-            // A path does not list the initial state, which is moment 0.
-            None if self.from == 0 => path,
-            // The learner has gone back past the start of the attempt.
-            None => &[],
         }
     }
 

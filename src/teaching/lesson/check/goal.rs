@@ -97,7 +97,7 @@ fn check_par(checker: &mut Checker<'_>, task: &Task, goal: &Goal, playthrough: &
         && checker.runs_searches()
         && let Some(played) = playthrough.played_tasks.last()
     {
-        let start = playthrough.cluster_at(played.start_state.moment);
+        let start = playthrough.run.history().cluster_at(played.start_state.moment);
         match prove_minimal(&*start, task, goal, events, checker.threads) {
             Ok(search) => checker.searches.push(search),
             Err(message) => checker.report(&par.span(), message),

@@ -28,7 +28,7 @@ pub(super) fn check_searches(checker: &mut Checker<'_>, playthrough: &Playthroug
         }
 
         let Some(played_state) = playthrough.state_at(explore.start_point, checker.lesson) else { continue };
-        let start = playthrough.cluster_at(played_state.moment);
+        let start = playthrough.run.history().cluster_at(played_state.moment);
         match run_search(explore, &*start, checker.threads, states_left) {
             Ok((search, is_proved)) => {
                 states_left = states_left.saturating_sub(search.progress().states);

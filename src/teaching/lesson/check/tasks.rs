@@ -136,7 +136,7 @@ fn check_exercise(checker: &mut Checker<'_>, index: usize, played: &PlayedTask, 
         check_allow(checker, index);
     }
 
-    let start = playthrough.cluster_at(played.start_state.moment);
+    let start = playthrough.run.history().cluster_at(played.start_state.moment);
     let orders = [DeliveryOrder::OldestFirst, DeliveryOrder::RepliesFirst];
     if !starts_solved && orders.into_iter().any(|order| step_key_solves(task, start.fork(), order)) {
         checker.report(&task.id.span(), UiText::plain("check.act-by-space"));

@@ -44,7 +44,7 @@ impl Runner {
                 continue;
             };
 
-            let start = self.playthrough.cluster_at(played_state.moment);
+            let start = self.playthrough.run.history().cluster_at(played_state.moment);
             let (result, mut advance) = explore::incremental_search(&lesson, index, &*start);
             self.searches.insert(index, result);
             if wait {

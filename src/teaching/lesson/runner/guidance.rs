@@ -4,7 +4,7 @@
 //! solves the exercise, or it names the move after which it knows none. The exercise is then *lost* until the learner
 //! undoes that move. A hint names the next event of the run that was found.
 
-use super::{Page, Runner};
+use super::{LearnerRun, Page, Runner};
 use crate::diagram::contents::ShownMessage;
 use crate::model::{Event, NodeNames, PartitionGroups, UiText, labels};
 use crate::session::isolate::heals_a_cut;
@@ -100,13 +100,7 @@ impl Runner {
         if self.page != Page::Exercise || self.is_solved() || self.is_mission() {
             return Vec::new();
         }
-        let Some(turn) = self.learner_run() else { return Vec::new() };
-
-        // The learner's run begins with the events of the lesson.
-        let history = turn.run.history();
-        let mut moments: Vec<&Moment> = history.moments_to(history.cursor()).collect();
-        let first_move = moments.len().saturating_sub(turn.attempt.event_count() as usize);
-        moments.split_off(first_move)
+        self.learner_run().map_or_default(LearnerRun::moves)
     }
 
     fn events_to_assess(&self) -> Vec<Event> {
@@ -162,7 +156,7 @@ impl Runner {
         let exercise = Exercise {
             lesson: self.lesson.clone(),
             task_index: self.task_index,
-            start: self.playthrough.cluster_at(self.played().start_state.moment),
+            start: self.playthrough.run.history().cluster_at(self.played().start_state.moment),
             solution: self.author_solution(),
         };
         Guidance {

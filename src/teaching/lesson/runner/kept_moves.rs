@@ -18,16 +18,8 @@ impl Runner {
     /// The moves in the current task, if it is an exercise.
     pub(crate) fn exercise_moves(&self) -> Option<SavedExerciseMoves> {
         let turn = self.learner_run().filter(|_| !self.lesson.is_mission(self.task_index))?;
-        let history = turn.run.history();
-
-        // The learner's run begins with the events of the lesson.
-        let mut events: Vec<Event> =
-            history.moments_to(history.cursor()).map(|moment| moment.event.clone()).collect();
-        let first_move = events.len().saturating_sub(turn.attempt.event_count() as usize);
-        Some(SavedExerciseMoves {
-            events: events.split_off(first_move),
-            phases: self.progress().phases.clone(),
-        })
+        let events = turn.moves().into_iter().map(|moment| moment.event.clone()).collect();
+        Some(SavedExerciseMoves { events, phases: self.progress().phases.clone() })
     }
 
     /// Whether the learner has rewound the exercise, and has undone every move since.

@@ -7,6 +7,7 @@ use super::{Page, Runner, TaskProgress};
 use crate::explain::step::Explanation;
 use crate::model::{Facts, UiText};
 use crate::session::{CommandError, Listener, Session};
+use crate::sim::history::Moment;
 use crate::sim::script::ScriptCommand;
 use crate::teaching::lesson::playthrough::TaskAttempt;
 use crate::teaching::lesson::{format::Goal, markup::Block, record::LessonRecord};
@@ -27,6 +28,14 @@ impl LearnerRun {
     /// The facts of the run's current state.
     pub fn facts(&self) -> Arc<Facts> {
         Arc::new(self.run.facts())
+    }
+
+    /// The learner's own moves, which follow the events of the lesson.
+    pub(super) fn moves(&self) -> Vec<&Moment> {
+        let history = self.run.history();
+        let mut moments: Vec<&Moment> = history.moments_to(history.cursor()).collect();
+        let first_move = moments.len().saturating_sub(self.attempt.event_count() as usize);
+        moments.split_off(first_move)
     }
 }
 
