@@ -104,7 +104,7 @@ fn paragraphs(runner: &Runner) -> Vec<Paragraph> {
         let Some(class) = class_of(item.role, &item.blocks, runner) else { continue };
 
         // The template prints all options of a question where it finds the first one.
-        let is_option = item.role.has_own_background();
+        let is_option = item.role.is_option();
         let continues_options =
             is_option && paragraphs.last().is_some_and(|(previous, _)| *previous == class);
         if !continues_options {

@@ -64,7 +64,7 @@ pub enum TextRole {
 
 impl TextRole {
     /// Whether the item is an option, which is drawn on a background of its own after its key.
-    pub fn has_own_background(self) -> bool {
+    pub fn is_option(self) -> bool {
         matches!(
             self,
             TextRole::OpenOption { .. }
@@ -72,11 +72,6 @@ impl TextRole {
                 | TextRole::CorrectOption
                 | TextRole::OtherOption
         )
-    }
-
-    /// Whether the item is an answer to choose from.
-    pub(super) fn is_option(self) -> bool {
-        self.has_own_background()
     }
 }
 
@@ -178,31 +173,21 @@ pub enum Compactness {
 }
 
 impl Compactness {
-    /// The most compact level that leaves out no text.
-    pub(crate) const NO_EMPTY_ROWS: Compactness = Compactness::NoEmptyRows;
-
     fn has_empty_rows(self) -> bool {
-        self < Compactness::NO_EMPTY_ROWS
+        self < Compactness::NoEmptyRows
     }
 }
 
-/// A text with less room than this has no empty rows.
-const MIN_ROOM_FOR_EMPTY_ROWS: usize = 8;
-/// The `room` for which [`lay_out`] only measures a page.
-pub(crate) const UNLIMITED_ROWS: usize = 0;
 /// The columns that an option or a message has to the left of its text, in addition to its key.
 const KEY_PADDING: usize = 3;
 const CONCLUSION_INSET: usize = 3;
 /// The columns of a one-character marker and the space after it.
 const MARKER_INSET: usize = 2;
 
-/// Wraps a page into rows of this width. `room` is the number of rows that are visible at once, or 0 if the page is only
-/// measured.
-pub fn lay_out(items: &[SheetItem], columns: usize, compactness: Compactness, room: usize) -> Vec<SheetRow> {
+/// Wraps a page into rows of this width.
+pub fn lay_out(items: &[SheetItem], columns: usize, compactness: Compactness) -> Vec<SheetRow> {
     let visible: Vec<&SheetItem> = items.iter().filter(|item| is_visible(item, compactness)).collect();
-    let is_cramped = room != UNLIMITED_ROWS && room < MIN_ROOM_FOR_EMPTY_ROWS;
-    let spacing = if is_cramped { compactness.max(Compactness::NO_EMPTY_ROWS) } else { compactness };
-    wrap_items(&visible, columns, spacing)
+    wrap_items(&visible, columns, compactness)
 }
 
 fn is_visible(item: &SheetItem, compactness: Compactness) -> bool {

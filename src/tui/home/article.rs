@@ -91,14 +91,14 @@ pub fn draw_list(
     let inner = Rect::new(1, 2, area.width.saturating_sub(2), area.height.saturating_sub(4));
     let is_wide = area.width >= SIDE_BY_SIDE_WIDTH;
     let columns = if is_wide { DETAILS_WIDTH } else { inner.width.min(MAX_WIDTH) };
-    let detail_rows = lay_out(details, columns.into(), Compactness::FewEmptyRows, 0);
+    let detail_rows = lay_out(details, columns.into(), Compactness::FewEmptyRows);
     let (list_area, details_area) = if is_wide {
         split_side_by_side(inner)
     } else {
         split_stacked(Rect { width: columns, ..inner }, detail_rows.len() as u16)
     };
 
-    let list_rows = lay_out(items, list_area.width.into(), Compactness::NoEmptyRows, 0);
+    let list_rows = lay_out(items, list_area.width.into(), Compactness::NoEmptyRows);
     let list_top =
         first_visible_row(&list_rows, selected, list_area.height.into(), painter.hit_map.list_scroll);
     painter.hit_map.list_scroll = list_top;

@@ -70,10 +70,10 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, state: &State, choices: usize
     let mut room = usize::from(page.height).saturating_sub(choices + 1);
 
     let items = text(state);
-    let mut rows = lay_out(&items, columns.into(), Compactness::FewEmptyRows, 0);
+    let mut rows = lay_out(&items, columns.into(), Compactness::FewEmptyRows);
     if rows.len() > room {
         // A long page does without its empty rows, including the one below the title.
-        rows = lay_out(&items, columns.into(), Compactness::NoEmptyRows, 0);
+        rows = lay_out(&items, columns.into(), Compactness::NoEmptyRows);
         page = Rect { y: page.y - 1, height: page.height + 1, ..page };
         room += 1;
     }

@@ -95,7 +95,7 @@ impl LessonScreen {
         let table_rows = self.runner.text_rows(&items, columns).largest_unbreakable_block;
 
         let mut together = vec![caption];
-        together.extend(items.into_iter().filter(|item| item.role.has_own_background()));
+        together.extend(items.into_iter().filter(|item| item.role.is_option()));
         let total = total_rows(&together, columns);
         TextRows { total, largest_unbreakable_block: total.max(table_rows), ..TextRows::default() }
     }

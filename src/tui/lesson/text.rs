@@ -97,7 +97,7 @@ fn add_note_to_question(items: &mut Vec<SheetItem>, note: &str) {
     if let Some(paragraph) = question.and_then(|item| item.blocks.last_mut()) {
         let space = if note.is_ascii() { " " } else { "" };
         paragraph.spans.push(Span { text: format!("{space}{note}"), ..Span::default() });
-    } else if let Some(first_option) = items.iter().position(|item| item.role.has_own_background()) {
+    } else if let Some(first_option) = items.iter().position(|item| item.role.is_option()) {
         items.insert(first_option, SheetItem::plain(TextRole::Explanation, note));
     }
 }

@@ -82,7 +82,7 @@ fn draw_question(painter: &mut Painter<'_>, area: Rect, practice: &Practice) {
     }
     items.extend(question_items(painter, practice, &given_state));
 
-    let question_rows = lay_out(&items, columns.into(), Compactness::NoEmptyRows, 0).len() as u16;
+    let question_rows = lay_out(&items, columns.into(), Compactness::NoEmptyRows).len() as u16;
     let rounds = given_state.round.as_slice();
     let used = table_rows + question_rows;
     let has_tracker = !rounds.is_empty() && used < area.height;
@@ -232,13 +232,13 @@ fn fit_text(items: &[SheetItem], columns: u16, rows: u16, reserved_rows: &[u16])
     for reserved in reserved_rows {
         let room = usize::from(rows.saturating_sub(*reserved));
         for &compactness in Compactness::VARIANTS {
-            let lines = lay_out(items, columns.into(), compactness, 0);
+            let lines = lay_out(items, columns.into(), compactness);
             if lines.len() <= room {
                 return lines;
             }
         }
     }
-    lay_out(items, columns.into(), Compactness::NoEmptyRows, 0)
+    lay_out(items, columns.into(), Compactness::NoEmptyRows)
 }
 
 /// Draws the lines from the scrolled position on. After a mistake, nodes have the colors of its animation.

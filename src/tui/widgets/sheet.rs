@@ -66,7 +66,7 @@ fn node_name_at(text: &str, index: usize) -> Option<&str> {
 /// Draws the rows that fit, and records what a click on each does.
 pub fn draw(painter: &mut Painter<'_>, area: Rect, rows: &[SheetRow], hue: NodeHueLookup<'_>) {
     let theme = painter.theme;
-    let insets = rows.iter().filter(|row| row.role.has_own_background()).map(|row| row.indent);
+    let insets = rows.iter().filter(|row| row.role.is_option()).map(|row| row.indent);
     let key_width = insets.max().unwrap_or(0) as u16;
 
     for (row, line) in rows.iter().zip(area.rows()) {

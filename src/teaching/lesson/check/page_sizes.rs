@@ -5,8 +5,7 @@ use crate::diagram::areas::MIN_SCREEN_SIZE;
 use crate::model::UiText;
 use crate::teaching::lesson::format::{Prose, Translated};
 use crate::teaching::lesson::playthrough::Playthrough;
-use crate::teaching::lesson::runner::TextMeasurer;
-use crate::teaching::lesson::{Page, Runner};
+use crate::teaching::lesson::runner::{Page, TextMeasurer};
 use toml::Spanned;
 
 pub(super) fn check_page_sizes(checker: &mut Checker<'_>, playthrough: Playthrough) {
@@ -35,7 +34,7 @@ fn check_layout(
     id: &Spanned<String>,
 ) {
     for &language in &checker.lesson.languages {
-        let overflow_rows = measurer.overflow_rows(place, language, MIN_SCREEN_SIZE, &Runner::page_items);
+        let overflow_rows = measurer.overflow_rows(place, language, MIN_SCREEN_SIZE);
         if overflow_rows == 0 {
             continue;
         }

@@ -94,6 +94,6 @@ fn rows_of(group: &[SheetItem], columns: usize) -> Passage {
     }
     // An empty row sets a table off from the paragraph before it.
     let compactness =
-        if group.iter().all(is_table) { Compactness::FewEmptyRows } else { Compactness::NO_EMPTY_ROWS };
+        if group.iter().all(is_table) { Compactness::FewEmptyRows } else { Compactness::NoEmptyRows };
     wrap_items(&Vec::from_iter(group), columns, compactness)
 }

@@ -39,7 +39,6 @@ fn assert_explained(state: &mut State) {
         &page(state).items_below_diagram(state.catalog()),
         area.columns.into(),
         Compactness::NoEmptyRows,
-        0,
     )
     .len()
         > area.rows.into()

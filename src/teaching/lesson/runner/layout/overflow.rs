@@ -7,7 +7,7 @@ use crate::teaching::lesson::format::{Lesson, TaskKind};
 use crate::teaching::lesson::markup;
 use crate::teaching::lesson::playthrough::Playthrough;
 use crate::teaching::lesson::runner::{Page, Runner};
-use crate::teaching::lesson::sheet::{Compactness, SheetItem, UNLIMITED_ROWS, lay_out};
+use crate::teaching::lesson::sheet::{Compactness, lay_out};
 use crate::util::text_layout::wrap;
 use std::sync::Arc;
 
@@ -31,7 +31,6 @@ impl TextMeasurer {
         (task, page): (usize, Page),
         language: Language,
         size: (u16, u16),
-        page_items: &dyn Fn(&Runner) -> Vec<SheetItem>,
     ) -> usize {
         let runner = &mut self.runner;
         runner.language = language;
@@ -47,7 +46,7 @@ impl TextMeasurer {
                 select_variant(runner, variant);
                 let caption = markup::plain_lines(&runner.caption()).join("\n");
                 let rows = if caption.is_empty() {
-                    lay_out(&page_items(runner), columns, Compactness::NoOtherOptions, UNLIMITED_ROWS).len()
+                    lay_out(&runner.page_items(), columns, Compactness::NoOtherOptions).len()
                 } else {
                     wrap(&caption, columns).len()
                 };
