@@ -52,7 +52,7 @@ pub use harmful_cases::{WrongAnswerOutcome, other_case_with_harm};
 pub use mastery::{Mastery, MasteryByRule};
 pub use night_shift::{MESSAGES_PER_SHIFT, NightShift};
 pub use pool::CasePool;
-pub use question::Question;
+pub use question::{AskedCase, Question};
 #[cfg(feature = "terminal")]
 pub(crate) use questions::ALL_PROTOCOLS;
 pub use questions::cluster::ClusterQuestion;
@@ -60,7 +60,7 @@ pub use questions::{PracticeRule, all_rules, one_node_rule, one_node_rules};
 pub(crate) use random_walk::{ObservedStep, walk, walk_session};
 #[cfg(feature = "screen")]
 pub(crate) use round::RoundKind;
-pub use round::{AskedCase, LessonCases, PracticeRound, QUESTIONS_PER_ROUND};
+pub use round::{LessonCases, PracticeRound, QUESTIONS_PER_ROUND};
 #[cfg(feature = "screen")]
 pub(crate) use sabotage::{SABOTAGE_CASES, Sabotage};
 

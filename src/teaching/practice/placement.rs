@@ -7,6 +7,8 @@
 //! For example, `LadderQuestion::new("entries", "conflict").completes("raft-log-repair")` asks about the rule `entries`
 //! in a situation with conflicting entries. A right answer shows that the lesson `raft-log-repair` is known.
 
+use super::question::AskedCase;
+
 /// One question of a ladder: any case with this rule and trap.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct LadderQuestion {
@@ -28,8 +30,8 @@ impl LadderQuestion {
     }
 
     /// Whether the answer was right, if there is one.
-    fn result(&self, answers: &[Answer]) -> Option<bool> {
-        answers.iter().find(|answer| answer.trap == self.trap).map(|answer| answer.is_right)
+    fn result(&self, asked: &[AskedCase]) -> Option<bool> {
+        asked.iter().filter(|case| case.trap == self.trap).find_map(|case| case.was_correct)
     }
 }
 
@@ -60,24 +62,18 @@ const PAXOS: &[LadderQuestion] = &[
     LadderQuestion::new("takeover", "unreported-slot").completes("paxos-multi"),
 ];
 
-/// The learner's answer to the question with this trap.
-pub(super) struct Answer {
-    pub trap: &'static str,
-    pub is_right: bool,
-}
-
 const LADDERS: [&[LadderQuestion]; 2] = [RAFT, PAXOS];
 
 /// The number of questions if every answer is right.
 pub(crate) const MAX_QUESTIONS: usize = RAFT.len() + PAXOS.len();
 
 /// The questions of the test, given the answers so far: each ladder up to its first wrong answer.
-pub(super) fn questions(answers: &[Answer]) -> Vec<LadderQuestion> {
+pub(super) fn questions(asked: &[AskedCase]) -> Vec<LadderQuestion> {
     let mut questions = Vec::new();
     for ladder in LADDERS {
         for rung in ladder {
             questions.push(*rung);
-            if rung.result(answers) == Some(false) {
+            if rung.result(asked) == Some(false) {
                 break;
             }
         }
@@ -86,7 +82,7 @@ pub(super) fn questions(answers: &[Answer]) -> Vec<LadderQuestion> {
 }
 
 /// The ids of the lessons that the answers show to be known, without their prerequisites.
-pub(super) fn known_lessons(answers: &[Answer]) -> Vec<&'static str> {
-    let passed = questions(answers).into_iter().filter(|rung| rung.result(answers) == Some(true));
+pub(super) fn known_lessons(asked: &[AskedCase]) -> Vec<&'static str> {
+    let passed = questions(asked).into_iter().filter(|rung| rung.result(asked) == Some(true));
     passed.filter_map(|rung| rung.lesson).collect()
 }

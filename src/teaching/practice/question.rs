@@ -145,6 +145,19 @@ impl Question {
     }
 }
 
+/// A case that was asked in a round, and its result.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct AskedCase {
+    /// The name of its rule.
+    pub rule: &'static str,
+    /// The name of its trap.
+    pub trap: &'static str,
+    /// Whether the first answer was right. `None` before an answer.
+    pub was_correct: Option<bool>,
+    /// Whether it is a second question about the message before.
+    pub is_follow_up: bool,
+}
+
 /// Replaces `n1` to `n9` by `n_`.
 fn without_node_numbers(text: &str) -> String {
     let mut anonymous = String::new();

@@ -6,7 +6,7 @@
 
 use super::case::PracticeCase;
 use super::mastery::MasteryByRule;
-use super::question::Question;
+use super::question::{AskedCase, Question};
 use super::questions::{ALL_PROTOCOLS, PracticeRule, one_node_rule, one_node_rules};
 use super::{placement, pool};
 use crate::model::Diagnostic;
@@ -15,8 +15,8 @@ use plan::RoundPlan;
 
 mod plan;
 
+pub use plan::LessonCases;
 pub(crate) use plan::RoundKind;
-pub use plan::{AskedCase, LessonCases};
 
 /// Questions per round.
 pub const QUESTIONS_PER_ROUND: usize = 10;
@@ -145,14 +145,14 @@ impl PracticeRound {
     pub(crate) fn question_count(&self) -> usize {
         match self.kind() {
             RoundKind::Ordinary => QUESTIONS_PER_ROUND,
-            RoundKind::PlacementTest => placement::questions(&self.plan.placement_answers()).len(),
+            RoundKind::PlacementTest => placement::questions(self.asked()).len(),
             RoundKind::AfterLesson { cases, .. } => cases.traps.len(),
         }
     }
 
     /// The ids of the lessons that the placement test has shown to be known.
     pub(crate) fn known_lessons(&self) -> Vec<&'static str> {
-        placement::known_lessons(&self.plan.placement_answers())
+        placement::known_lessons(self.asked())
     }
 
     /// Whether the round's last question has been answered.

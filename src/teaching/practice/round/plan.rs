@@ -14,7 +14,7 @@
 
 use crate::model::Diagnostic;
 use crate::teaching::practice::mastery::MasteryByRule;
-use crate::teaching::practice::question::Question;
+use crate::teaching::practice::question::{AskedCase, Question};
 use crate::teaching::practice::questions::{PracticeRule, cluster_kind, trap_names};
 use crate::teaching::practice::random_runs::CandidateCase;
 use crate::teaching::practice::rng::Rng;
@@ -65,19 +65,6 @@ pub(crate) enum RoundKind {
         cases: &'static LessonCases,
         skipped: usize,
     },
-}
-
-/// A case that was asked in a round, and its result.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct AskedCase {
-    /// The name of its rule.
-    pub rule: &'static str,
-    /// The name of its trap.
-    pub trap: &'static str,
-    /// Whether the first answer was right. `None` before an answer.
-    pub was_correct: Option<bool>,
-    /// Whether it is a second question about the message before.
-    pub is_follow_up: bool,
 }
 
 /// The questions so far, and the plan for the next ones.
@@ -196,19 +183,8 @@ impl RoundPlan {
         right_count % FOLLOW_UP_INTERVAL == 1 && !self.needs_more_rules()
     }
 
-    /// The answers so far, as the placement test needs them.
-    pub fn placement_answers(&self) -> Vec<placement::Answer> {
-        let mut answers = Vec::new();
-        for asked in &self.asked {
-            if let Some(is_right) = asked.was_correct {
-                answers.push(placement::Answer { trap: asked.trap, is_right });
-            }
-        }
-        answers
-    }
-
     async fn next_placement_question(&mut self) -> Result<Question, Diagnostic> {
-        let rung = placement::questions(&self.placement_answers()).get(self.asked.len()).copied();
+        let rung = placement::questions(&self.asked).get(self.asked.len()).copied();
         let rung = rung.ok_or_else(|| Diagnostic::from_key("practice.trouble.nothing"))?;
 
         // The random runs of one draw may have no such case.
