@@ -31,7 +31,6 @@ pub struct PracticeCase {
     answer_order: Vec<usize>,
     /// The learner's node before the event.
     learner_node: NodeFacts,
-    message: Option<Arc<dyn AnyEnvelope>>,
     /// The step that the correct protocol takes.
     step: Step,
     /// The ids of the state columns that the table leaves out.
@@ -51,7 +50,6 @@ impl PracticeCase {
 
         Ok(PracticeCase {
             learner_node: session.cluster().node(candidate.learner_node),
-            message: step.message.clone(),
             answer_order: shuffled_answers(&candidate),
             session,
             candidate,
@@ -101,7 +99,7 @@ impl PracticeCase {
 
     /// The message that arrives. `None` for requests and timers.
     pub fn message(&self) -> Option<&Arc<dyn AnyEnvelope>> {
-        self.message.as_ref()
+        self.step.message.as_ref()
     }
 
     /// The rule that the case is about.
@@ -116,7 +114,7 @@ impl PracticeCase {
 
     /// The content of the message, as its sender would say it.
     pub fn message_text(&self) -> UiText {
-        let Some(message) = &self.message else {
+        let Some(message) = &self.step.message else {
             let event = self.event().to_string();
             let verb = event.split(' ').next().unwrap_or_default();
             return self.ui_text(&format!("message-{verb}"));
@@ -153,7 +151,7 @@ impl PracticeCase {
 
     /// Who the learner is, and who sends the message.
     pub(crate) fn intro(&self) -> UiText {
-        let key = if self.message.is_some() { "practice.you" } else { "practice.you-asked" };
+        let key = if self.step.message.is_some() { "practice.you" } else { "practice.you-asked" };
         UiText::plain(key).with("node", self.learner_node()).with("from", self.view().sender())
     }
 
@@ -304,7 +302,7 @@ impl PracticeCase {
         NodeView {
             node: &self.learner_node,
             event: self.event(),
-            message: self.message.as_deref(),
+            message: self.step.message.as_deref(),
             node_count,
         }
     }
@@ -320,7 +318,7 @@ impl PracticeCase {
 
         // The cluster's arguments come first, because some are shorter forms of the message's fields.
         text.arguments.extend((self.cluster_kind().text_arguments)(&view));
-        if let Some(message) = &self.message {
+        if let Some(message) = &self.step.message {
             text.arguments.extend(message.fields());
         }
         text

@@ -16,10 +16,9 @@ use super::rng::Rng;
 use super::scenarios::{self, Scenario};
 use super::view::NodeView;
 use crate::catalog::Setup;
-use crate::model::{Activity, AnyEnvelope, AnyInFlight, Diagnostic, Event, NodeFacts, NodeId};
+use crate::model::{Activity, AnyInFlight, Diagnostic, Event, NodeFacts, NodeId};
 use crate::session::Session;
 use crate::sim::{Simulation, Step};
-use std::sync::Arc;
 
 /// One in this many runs starts from a scenario.
 const SCENARIO_ODDS: usize = 5;
@@ -94,13 +93,11 @@ pub(crate) fn visit_candidate_cases(
     for _ in 0..EVENTS_PER_RUN {
         let flights = sim.messages_in_flight();
         let Some(event) = random_event(&mut rng, kind, &*sim, &flights) else { break };
-        let questions = applicable_questions(kind, &*sim, &event, &flights, DEFAULT_LIMITS);
+        let situation = Situation::before(kind, &*sim, &event, &flights, DEFAULT_LIMITS);
         let Ok(step) = sim.apply(&event, sim.time()) else { continue };
 
-        if !kind.uses_unknowable_rule(&step) {
-            for question in questions {
-                visit(question.into_candidate(&setup, events.clone(), &event, &step));
-            }
+        if let Some(situation) = situation {
+            situation.candidates(&setup, &events, &event, &step).into_iter().for_each(&mut *visit);
         }
         events.push(event);
     }
@@ -116,63 +113,23 @@ pub(super) fn candidate_in_session(
     limits: ReadingLimits,
 ) -> Option<CandidateCase> {
     let sim = session.cluster();
-    let question =
-        applicable_questions(kind, sim, event, &sim.messages_in_flight(), limits).into_iter().next()?;
-    if question.me.id != me {
+    let situation = Situation::before(kind, sim, event, &sim.messages_in_flight(), limits)?;
+    if situation.node.id != me {
         return None;
     }
 
     let step = sim.fork().apply(event, sim.time()).ok()?;
-    if kind.uses_unknowable_rule(&step) {
-        return None;
-    }
-
     let history = session.history();
-    let earlier_events = history.moments_to(history.cursor()).map(|moment| moment.event.clone()).collect();
-    let candidate = question.into_candidate(session.setup(), earlier_events, event, &step);
+    let earlier_events: Vec<Event> =
+        history.moments_to(history.cursor()).map(|moment| moment.event.clone()).collect();
+    let candidate =
+        situation.candidates(session.setup(), &earlier_events, event, &step).into_iter().next()?;
     if candidate.matches_protocol { Some(candidate) } else { None }
-}
-
-/// A question and trap that apply to an event, before the protocol's step is known.
-struct ApplicableQuestion {
-    kind: &'static ClusterKind,
-    /// The node before the event.
-    me: NodeFacts,
-    question: &'static PracticeQuestion,
-    trap: &'static Trap,
-    right: usize,
-    complexity: usize,
-}
-
-impl ApplicableQuestion {
-    fn into_candidate(
-        self,
-        setup: &Setup,
-        earlier_events: Vec<Event>,
-        event: &Event,
-        step: &Step,
-    ) -> CandidateCase {
-        let node_count = usize::from(setup.config.nodes);
-        let view = NodeView { node: &self.me, event, message: step.message.as_deref(), node_count };
-        CandidateCase {
-            cluster_kind: self.kind,
-            setup: setup.clone(),
-            earlier_events,
-            event: event.clone(),
-            learner_node: self.me.id,
-            question: self.question,
-            trap: self.trap,
-            correct_index: self.right,
-            complexity: self.complexity,
-            matches_protocol: self.question.answers[self.right].matches_step(&view, step),
-        }
-    }
 }
 
 /// An event that is about to happen at a node.
 pub(super) struct Arrival {
     pub(super) node: NodeId,
-    message: Option<Arc<dyn AnyEnvelope>>,
     /// The message kind or event verb, as the question tables name it.
     pub(super) about: &'static str,
 }
@@ -182,54 +139,86 @@ impl Arrival {
     pub(super) fn new(event: &Event, flights: &[AnyInFlight]) -> Option<Arrival> {
         match event {
             Event::Deliver(id) => {
-                let message = flights.iter().find(|flight| flight.message.id() == *id)?.message.clone();
+                let message = &flights.iter().find(|flight| flight.message.id() == *id)?.message;
                 if message.from() == message.to() {
                     return None;
                 }
-                Some(Arrival {
-                    node: message.to(),
-                    about: message.kind().script_name,
-                    message: Some(message),
-                })
+                Some(Arrival { node: message.to(), about: message.kind().script_name })
             }
-            Event::Request(node, _) => Some(Arrival { node: *node, about: "request", message: None }),
-            Event::Read(node, ..) => Some(Arrival { node: *node, about: "read", message: None }),
-            Event::Timeout(node, ..) => Some(Arrival { node: *node, about: "fire", message: None }),
+            Event::Request(node, _) => Some(Arrival { node: *node, about: "request" }),
+            Event::Read(node, ..) => Some(Arrival { node: *node, about: "read" }),
+            Event::Timeout(node, ..) => Some(Arrival { node: *node, about: "fire" }),
             _ => None,
         }
     }
 }
 
-/// The questions about an event before it happens, once for each of their traps that is set.
-fn applicable_questions(
+/// What a case needs to know about the state before its event.
+struct Situation {
     kind: &'static ClusterKind,
-    sim: &dyn Simulation,
-    event: &Event,
-    flights: &[AnyInFlight],
-    limits: ReadingLimits,
-) -> Vec<ApplicableQuestion> {
-    // Reading the nodes is slow, so the cheap checks come first.
-    let Some(Arrival { node, message, about }) = Arrival::new(event, flights) else { return Vec::new() };
-    if !kind.questions.iter().any(|question| question.event_kind == about) {
-        return Vec::new();
-    }
+    /// The node that handles the event.
+    node: NodeFacts,
+    /// See [`Arrival::about`].
+    about: &'static str,
+    complexity: usize,
+}
 
-    let me = sim.node(node);
-    if !me.up {
-        return Vec::new();
-    }
-    let Some(complexity) = complexity(sim, flights.len(), limits) else { return Vec::new() };
-
-    let node_count = usize::from(sim.config().nodes);
-    let view = NodeView { node: &me, event, message: message.as_deref(), node_count };
-    let mut applicable = Vec::new();
-    for question in kind.questions.iter().filter(|question| question.applies(about, &view)) {
-        let Some(right) = question.right_answer(&view) else { continue };
-        for trap in question.active_traps(&view, right) {
-            applicable.push(ApplicableQuestion { kind, me: me.clone(), question, trap, right, complexity });
+impl Situation {
+    /// `None` if no question is about such an event, its node is down, or there is too much to read.
+    fn before(
+        kind: &'static ClusterKind,
+        sim: &dyn Simulation,
+        event: &Event,
+        flights: &[AnyInFlight],
+        limits: ReadingLimits,
+    ) -> Option<Situation> {
+        // Reading the nodes is slow, so the cheap checks come first.
+        let Arrival { node, about } = Arrival::new(event, flights)?;
+        if !kind.questions.iter().any(|question| question.event_kind == about) {
+            return None;
         }
+
+        let node = sim.node(node);
+        if !node.up {
+            return None;
+        }
+        Some(Situation { kind, node, about, complexity: complexity(sim, flights.len(), limits)? })
     }
-    applicable
+
+    /// The questions about the event, once for each of their traps that is set. `step` is what the protocol has done.
+    fn candidates(
+        &self,
+        setup: &Setup,
+        earlier_events: &[Event],
+        event: &Event,
+        step: &Step,
+    ) -> Vec<CandidateCase> {
+        if self.kind.uses_unknowable_rule(step) {
+            return Vec::new();
+        }
+
+        let node_count = usize::from(setup.config.nodes);
+        let view = NodeView { node: &self.node, event, message: step.message.as_deref(), node_count };
+        let mut candidates = Vec::new();
+        for question in self.kind.questions.iter().filter(|question| question.applies(self.about, &view)) {
+            let Some(correct_index) = question.right_answer(&view) else { continue };
+            for trap in question.active_traps(&view, correct_index) {
+                candidates.push(CandidateCase {
+                    cluster_kind: self.kind,
+                    setup: setup.clone(),
+                    earlier_events: earlier_events.to_vec(),
+                    event: event.clone(),
+                    learner_node: self.node.id,
+                    question,
+                    trap,
+                    correct_index,
+                    complexity: self.complexity,
+                    matches_protocol: question.answers[correct_index].matches_step(&view, step),
+                });
+            }
+        }
+        candidates
+    }
 }
 
 /// The complexity of a state, or `None` if there is too much to read. A state counts as worse if it has no entries, or
