@@ -142,7 +142,7 @@ impl Practice {
     pub fn current_question(&self) -> Question {
         match &self.mode {
             PracticeMode::Round(round) => round.question().clone(),
-            PracticeMode::NightShift(night) => Question::AsOneNode(night.shared_case()),
+            PracticeMode::NightShift(night) => Question::AsOneNode(night.case().clone()),
             PracticeMode::Sabotage(game) => Question::AsOneNode(game.case().clone()),
         }
     }

@@ -79,14 +79,8 @@ impl NightShift {
     }
 
     /// The current case. After the end, the last one that was answered.
-    pub fn case(&self) -> &PracticeCase {
+    pub fn case(&self) -> &Arc<PracticeCase> {
         &self.case
-    }
-
-    /// The current case, to share.
-    #[cfg(feature = "screen")]
-    pub(crate) fn shared_case(&self) -> Arc<PracticeCase> {
-        self.case.clone()
     }
 
     /// The number of answered messages.

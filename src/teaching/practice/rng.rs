@@ -31,16 +31,10 @@ pub(super) fn random_amount(rng: &mut Rng) -> usize {
 }
 
 /// One of the choices, each with a chance that is proportional to its weight.
-pub(super) fn pick_weighted<T: Copy>(rng: &mut Rng, choices: &[(T, usize)]) -> T {
-    let total_weight = choices.iter().map(|(_, weight)| weight).sum();
-    let mut remaining = rng.below(total_weight);
-    for &(choice, weight) in choices {
-        if remaining < weight {
-            return choice;
-        }
-        remaining -= weight;
-    }
-    unreachable!("the number drawn is less than the total weight")
+pub(super) fn pick_weighted<T: Copy, const N: usize>(rng: &mut Rng, choices: &[(T, usize); N]) -> T {
+    let weights = choices.map(|(_, weight)| weight);
+    let (choice, _) = choices[rng.weighted_index(&weights)];
+    choice
 }
 
 /// Puts items in a random order.

@@ -357,8 +357,8 @@ fn heavy_elsewhere_is_found_again() {
 
             let case = PracticeCase::new(candidate).unwrap();
             for mistake in mistakes {
-                let consequence =
-                    case.answer_within(case.index_of(mistake.wrong).unwrap(), SHORT_SEARCH_STATES);
+                let index = case.index_of(mistake.wrong).unwrap();
+                let consequence = block_on(case.answer_async(index, SHORT_SEARCH_STATES));
                 let example = Example::of(&consequence);
                 let best = best_runs.entry(row_name(mistake)).or_default();
                 best.tries += 1;

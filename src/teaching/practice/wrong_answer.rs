@@ -31,15 +31,10 @@ impl PracticeCase {
     /// The consequence of an answer by its index. For a wrong one this takes up to a third of a second: use a
     /// [thread](crate::util::background::Background) where a screen must not freeze.
     pub fn consequence_of_answer(&self, index: usize) -> Consequence {
-        self.answer_within(index, MAX_STATES)
+        block_on(self.answer_async(index, MAX_STATES))
     }
 
-    /// Like [`PracticeCase::consequence_of_answer`], with a limit on the number of states.
-    pub(super) fn answer_within(&self, index: usize, states: u64) -> Consequence {
-        block_on(self.answer_async(index, states))
-    }
-
-    /// The async version, which yields regularly for hosts without threads.
+    /// The async version, with a limit on the number of states. It yields regularly for hosts without threads.
     pub(super) async fn answer_async(&self, index: usize, states: u64) -> Consequence {
         if index == self.correct_index() {
             return Consequence::AnswerIsCorrect;

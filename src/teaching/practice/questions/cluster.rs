@@ -9,6 +9,7 @@ use crate::model::{Diagnostic, UiText};
 use crate::teaching::practice::given_state::GivenState;
 use crate::teaching::practice::rng::{Rng, shuffle};
 use crate::util::tasks::yield_now;
+use crate::util::text::distinct;
 
 mod acceptors;
 mod histories;
@@ -126,12 +127,8 @@ pub(crate) async fn random_question(
 
 /// Picks the most tempting wrong answers of a draft, and shuffles them with the right one.
 fn build_question(rule: PracticeRule, draft: Draft, rng: &mut Rng) -> ClusterQuestion {
-    let mut answers = vec![draft.right.clone()];
-    for other in draft.other_answers {
-        if answers.len() <= MAX_WRONG && !answers.contains(&other) {
-            answers.push(other);
-        }
-    }
+    let mut answers = distinct([draft.right.clone()].into_iter().chain(draft.other_answers));
+    answers.truncate(1 + MAX_WRONG);
     shuffle(rng, &mut answers);
 
     let node_count = draft.given_state.table.rows.len();

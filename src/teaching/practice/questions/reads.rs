@@ -180,10 +180,7 @@ fn requested_members(view: &NodeView<'_>) -> Option<NodeSet> {
 fn changed_members(view: &NodeView<'_>) -> usize {
     let old = members(view.node);
     let new = requested_members(view).unwrap_or_default();
-
-    let removed = old.iter().filter(|node| !new.contains(*node)).count();
-    let added = new.iter().filter(|node| !old.contains(*node)).count();
-    removed + added
+    old.without(new).len() + new.without(old).len()
 }
 
 fn asks_for_change(view: &NodeView<'_>) -> bool {
