@@ -29,11 +29,6 @@ impl LessonProblem {
         LessonProblem { line, diagnostic: error, evidence: Vec::new() }
     }
 
-    /// What is wrong.
-    pub(super) fn message(&self) -> &UiText {
-        &self.diagnostic.message
-    }
-
     /// The line and column, by which errors are sorted.
     pub(crate) fn position(&self) -> (usize, Option<usize>) {
         (self.line, self.diagnostic.column)
@@ -47,7 +42,7 @@ impl fmt::Display for LessonProblem {
         if let Some(column) = self.diagnostic.column {
             write!(f, ", column {column}")?;
         }
-        write!(f, ": {}", Language::En.catalog().format(self.message()))
+        write!(f, ": {}", Language::En.catalog().format(&self.diagnostic.message))
     }
 }
 

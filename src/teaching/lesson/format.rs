@@ -345,9 +345,12 @@ pub struct ProofSearch {
 }
 
 impl ProofSearch {
-    /// The expression of that property, if it has one.
+    /// The expression of its property, if it has one.
     pub(super) fn expression(&self) -> Option<&SpannedExpr> {
-        self.property.expression()
+        match &self.property {
+            SearchProperty::Never(expr) | SearchProperty::Always(expr) => Some(expr),
+            SearchProperty::DeadEnd => None,
+        }
     }
 }
 
@@ -381,16 +384,6 @@ pub enum SearchProperty {
     Always(SpannedExpr),
     /// No value can be chosen, or no entry committed, from here on.
     DeadEnd,
-}
-
-impl SearchProperty {
-    /// The expression of the property, if it has one.
-    pub fn expression(&self) -> Option<&SpannedExpr> {
-        match self {
-            SearchProperty::Never(expr) | SearchProperty::Always(expr) => Some(expr),
-            SearchProperty::DeadEnd => None,
-        }
-    }
 }
 
 impl Lesson {

@@ -1,7 +1,6 @@
 //! The names that stand for several built-in lessons on the command line and in links.
 
-use crate::teaching::lesson::course;
-use crate::teaching::lesson::tracks::{self, TrackStep};
+use super::{course, tracks};
 
 /// The names that stand for the course and for the exam track.
 const COURSE: &str = "course";
@@ -15,12 +14,7 @@ pub fn names() -> Vec<&'static str> {
 pub fn lesson_ids(name: &str) -> Option<Vec<String>> {
     let cards: Vec<_> = match name {
         COURSE => course::course_lessons().collect(),
-        EXAM => tracks::exam_track()
-            .filter_map(|step| match step {
-                TrackStep::Lesson(card) => Some(card),
-                TrackStep::Practice(_) => None,
-            })
-            .collect(),
+        EXAM => tracks::exam_track_lessons().collect(),
         section if course::sections().contains(&section) => course::lessons_of(section).collect(),
         _ => return None,
     };

@@ -88,11 +88,14 @@ pub(crate) fn exam_track() -> impl Iterator<Item = TrackStep> {
     })
 }
 
+/// The lessons of the short track.
+pub(super) fn exam_track_lessons() -> impl Iterator<Item = &'static LessonCard> {
+    exam_track().filter_map(|step| if let TrackStep::Lesson(card) = step { Some(card) } else { None })
+}
+
 /// The lesson that follows this one on the short track.
 pub(crate) fn next_on_exam_track(id: &str) -> Option<&'static LessonCard> {
-    let lessons =
-        exam_track().filter_map(|step| if let TrackStep::Lesson(card) = step { Some(card) } else { None });
-    lessons.skip_while(|card| card.id != id).nth(1)
+    exam_track_lessons().skip_while(|card| card.id != id).nth(1)
 }
 
 /// The outages in the order of their track, which starts with the easiest one that happened in production.

@@ -4,7 +4,7 @@
 //! [`sheet`](crate::teaching::lesson::sheet) wraps the items into rows. Front ends that only print text use
 //! [`Runner::text`] instead.
 
-use super::{Page, Runner};
+use super::{Page, ParagraphKind, Runner};
 use crate::i18n::Language;
 use crate::teaching::lesson::format::{AnswerOption, TaskKind};
 use crate::teaching::lesson::markup::{Block, Span};
@@ -159,7 +159,8 @@ impl Runner {
         }
 
         for paragraph in self.outcome() {
-            let tone = if paragraph.is_conclusion() { TextRole::Conclusion } else { TextRole::Explanation };
+            let is_conclusion = paragraph.kind == ParagraphKind::Conclusion;
+            let tone = if is_conclusion { TextRole::Conclusion } else { TextRole::Explanation };
             items.push(SheetItem::new(tone, paragraph.blocks));
         }
         items

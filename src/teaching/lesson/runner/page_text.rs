@@ -40,7 +40,6 @@ pub enum ParagraphKind {
 
 const EARLIER_CAPTION: ParagraphKind = ParagraphKind::BeatExplanation { newest: false };
 const NEWEST_CAPTION: ParagraphKind = ParagraphKind::BeatExplanation { newest: true };
-const CONCLUSION: ParagraphKind = ParagraphKind::Conclusion;
 
 /// A paragraph of a page.
 #[derive(Clone, Debug, PartialEq)]
@@ -54,10 +53,6 @@ pub struct Paragraph {
 impl Paragraph {
     fn new(kind: ParagraphKind, blocks: Vec<Block>) -> Paragraph {
         Paragraph { kind, blocks }
-    }
-
-    pub(super) fn is_conclusion(&self) -> bool {
-        self.kind == CONCLUSION
     }
 }
 
@@ -83,7 +78,7 @@ impl Runner {
                 }
             }
             Page::Exam => return self.exam_paragraphs(ParagraphKind::Text),
-            Page::End => return self.exam_paragraphs(CONCLUSION),
+            Page::End => return self.exam_paragraphs(ParagraphKind::Conclusion),
         }
 
         if self.page == Page::Answer || self.ends_with_answer_verdict() {
@@ -163,7 +158,7 @@ impl Runner {
         }
 
         let conclusion = self.fill(&self.task().conclusion, &self.facts());
-        paragraphs.push(Paragraph::new(CONCLUSION, conclusion));
+        paragraphs.push(Paragraph::new(ParagraphKind::Conclusion, conclusion));
         paragraphs
     }
 
