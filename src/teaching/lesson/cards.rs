@@ -25,7 +25,7 @@ pub struct LessonCard {
     pub id: String,
     /// One of [`CHAPTERS`].
     pub chapter: &'static str,
-    /// The difficulty.
+    /// What the lesson demands of the learner.
     pub level: Level,
     /// The estimated duration in minutes.
     pub minutes: u32,

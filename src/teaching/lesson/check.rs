@@ -81,14 +81,14 @@ pub fn check_file(bytes: &[u8], threads: usize) -> (Option<Arc<Lesson>>, CheckRe
 /// checked.
 pub fn check(lesson: &Arc<Lesson>, threads: usize) -> CheckReport {
     let literals = Literals::of(lesson);
-    let mut checker = Checker { lesson, threads, literals, faults: Vec::new(), searches: Vec::new() };
+    let mut checker = Checker { lesson, threads, literals, problems: Vec::new(), searches: Vec::new() };
     let unknown_strings = unknown_strings(&checker);
     check_misconceptions(&mut checker);
     check_expressions(&mut checker);
 
     match Playthrough::play(lesson) {
         Ok((mut playthrough, stopped)) => {
-            checker.faults.extend(stopped);
+            checker.problems.extend(stopped);
             prose::check_texts(&mut checker, &playthrough);
             tasks::check_tasks(&mut checker, &playthrough);
             goal::check_goal(&mut checker, &mut playthrough);
@@ -98,10 +98,10 @@ pub fn check(lesson: &Arc<Lesson>, threads: usize) -> CheckReport {
                 page_sizes::check_page_sizes(&mut checker, playthrough);
             }
         }
-        Err(problem) => checker.faults.push(problem),
+        Err(problem) => checker.problems.push(problem),
     }
 
-    let Checker { faults: mut problems, searches, .. } = checker;
+    let Checker { mut problems, searches, .. } = checker;
     leave_out_invalid_tasks(&mut problems, lesson, &unknown_strings);
     problems.extend(unknown_strings);
 
@@ -141,7 +141,7 @@ struct Checker<'a> {
     /// The number of threads for a search. With 0, searches are skipped.
     threads: usize,
     literals: Literals,
-    faults: Vec<LessonProblem>,
+    problems: Vec<LessonProblem>,
     searches: Vec<CompletedSearch>,
 }
 
@@ -151,9 +151,9 @@ impl Checker<'_> {
     }
 
     /// Adds an error, up to a limit.
-    fn push(&mut self, fault: impl FnOnce(&Lesson) -> LessonProblem) {
-        if self.faults.len() < MAX_PROBLEMS {
-            self.faults.push(fault(self.lesson));
+    fn push(&mut self, problem: impl FnOnce(&Lesson) -> LessonProblem) {
+        if self.problems.len() < MAX_PROBLEMS {
+            self.problems.push(problem(self.lesson));
         }
     }
 

@@ -71,19 +71,19 @@ impl ProofSearch {
 /// Searches from a state until the search ends or reaches `max_states`. Also returns whether the claim holds within the
 /// bounds, or `None` if the search was inconclusive.
 pub(super) fn run_search(
-    explore: &ProofSearch,
+    proof: &ProofSearch,
     from: &dyn Simulation,
     threads: usize,
     max_states: u64,
 ) -> Result<(Search, Option<bool>), Diagnostic> {
-    let mut search = explore.start_search(from, threads)?;
+    let mut search = proof.start_search(from, threads)?;
     while search.progress().states < max_states {
         if search.advance(states_per_slice(SLICE))?.end.is_some() {
             break;
         }
     }
 
-    let is_proved = explore.is_proved_by(&search);
+    let is_proved = proof.is_proved_by(&search);
     Ok((search, is_proved))
 }
 

@@ -129,8 +129,8 @@ impl LessonFile {
     pub(super) fn stopped(&self, spanned: &Spanned<String>, stop: CommandError) -> LessonProblem {
         let (error, parts) = match stop {
             CommandError::Invalid(error) => (error, Vec::new()),
-            CommandError::ExpectationFailed(FailedExpectation { message, subexpressions: parts }) => {
-                (Diagnostic::new(message), parts)
+            CommandError::ExpectationFailed(FailedExpectation { message, subexpressions }) => {
+                (Diagnostic::new(message), subexpressions)
             }
         };
         let evidence = parts.iter().map(|(part, value)| format!("{part} = {value}")).collect();

@@ -42,7 +42,7 @@ pub struct Lesson {
     pub chapter: &'static str,
     /// The sort key within the chapter.
     pub order: u32,
-    /// The difficulty.
+    /// What it demands of the learner.
     pub level: Level,
     /// The estimated duration in minutes.
     pub minutes: u32,
@@ -52,7 +52,7 @@ pub struct Lesson {
     pub misconceptions: Vec<Spanned<String>>,
     /// The languages that it is written in. The first is the fallback.
     pub languages: Vec<Language>,
-    /// The title.
+    /// The name by which lists show the lesson.
     pub title: Translated<Prose>,
     /// What the learner should learn from it.
     pub objective: Translated<Prose>,
@@ -120,7 +120,7 @@ pub type Claims = Vec<(Spanned<String>, SpannedExpr)>;
 /// A reference to a tutorial excerpt.
 #[derive(Debug)]
 pub struct ExcerptReference {
-    /// The excerpt.
+    /// The excerpt that the name refers to.
     pub excerpt: &'static Excerpt,
     /// The source text of its name, with its span.
     pub spanned_name: Spanned<String>,
@@ -179,7 +179,7 @@ pub struct Task {
     pub win_conditions: Arc<[SpannedExpr]>,
     /// A sentence for each condition of `win_conditions`.
     pub condition_texts: Translated<Vec<Prose>>,
-    /// The conclusion.
+    /// What the learner reads once the task is over.
     pub conclusion: Translated<Prose>,
     /// The hints, from the most general to the most specific.
     pub hints: Translated<Vec<Prose>>,

@@ -197,9 +197,9 @@ impl Serialize for Block {
 /// A run of text in one style.
 #[derive(Clone, Debug, Default, PartialEq, Eq, serde::Serialize)]
 pub struct Span {
-    /// The text.
+    /// The words, without their markup.
     pub text: String,
-    /// Its style.
+    /// What the markup has said about them.
     pub style: Style,
 }
 
@@ -281,10 +281,10 @@ impl Text {
     fn check_timelines(&self) -> Result<(), Diagnostic> {
         for block in self.blocks.iter().filter(|block| block.spans.len() > 1) {
             for index in block.spans.iter().filter_map(placeholder_index) {
-                let gap = &self.placeholders[index];
-                if matches!(gap.content, PlaceholderContent::ClientTimeline { .. }) {
+                let placeholder = &self.placeholders[index];
+                if matches!(placeholder.content, PlaceholderContent::ClientTimeline { .. }) {
                     return Err(Diagnostic::from_key("lesson.timeline-alone")
-                        .at_column(column(&self.source, gap.byte_range.start)));
+                        .at_column(column(&self.source, placeholder.byte_range.start)));
                 }
             }
         }
@@ -307,7 +307,9 @@ impl Text {
     }
 
     pub(crate) fn has_timeline(&self) -> bool {
-        self.placeholders.iter().any(|gap| matches!(gap.content, PlaceholderContent::ClientTimeline { .. }))
+        self.placeholders
+            .iter()
+            .any(|placeholder| matches!(placeholder.content, PlaceholderContent::ClientTimeline { .. }))
     }
 
     /// Whether the text refers to the claim with this id.
@@ -476,7 +478,7 @@ fn extract_placeholders(
     grammar: &Grammar,
     numbers: &[&str],
 ) -> Result<(Vec<Placeholder>, String), Diagnostic> {
-    let mut gaps = Vec::new();
+    let mut placeholders = Vec::new();
     let mut markdown = String::new();
     let mut copied_bytes = 0;
 
@@ -488,27 +490,27 @@ fn extract_placeholders(
         let close = open + length;
         let end = close + "}}".len();
 
-        let content = source[open + "{{".len()..close].trim_start();
-        let insert = read_insert(content.trim_end(), grammar, numbers).map_err(|error| {
+        let written = source[open + "{{".len()..close].trim_start();
+        let content = content_of(written.trim_end(), grammar, numbers).map_err(|error| {
             // The column of the error counts from the start of the content.
-            let content_column = column(source, close - content.len());
+            let content_column = column(source, close - written.len());
             let offset = error.column.unwrap_or(1) - 1;
             error.at_column(content_column + offset)
         })?;
 
         markdown.push_str(&source[copied_bytes..open]);
-        markdown.extend(char::from_u32(FIRST_STAND_IN + gaps.len() as u32));
+        markdown.extend(char::from_u32(FIRST_STAND_IN + placeholders.len() as u32));
         markdown.extend(std::iter::repeat_n(PADDING, end - markdown.len()));
-        gaps.push(Placeholder { content: insert, byte_range: open..end });
+        placeholders.push(Placeholder { content, byte_range: open..end });
         copied_bytes = end;
     }
 
     markdown.push_str(&source[copied_bytes..]);
-    Ok((gaps, markdown))
+    Ok((placeholders, markdown))
 }
 
 /// Parses the content of a placeholder.
-fn read_insert(content: &str, grammar: &Grammar, numbers: &[&str]) -> Result<PlaceholderContent, Diagnostic> {
+fn content_of(content: &str, grammar: &Grammar, numbers: &[&str]) -> Result<PlaceholderContent, Diagnostic> {
     if let Some(name) = call_argument("key", content) {
         return Ok(PlaceholderContent::ActionKey(action_name(name)));
     }

@@ -138,8 +138,8 @@ impl Playthrough {
     }
 
     /// The start of a search, if the run got there.
-    pub fn state_at(&self, since: StartPoint, lesson: &Lesson) -> Option<&PlayedState> {
-        match since {
+    pub fn state_at(&self, point: StartPoint, lesson: &Lesson) -> Option<&PlayedState> {
+        match point {
             StartPoint::BeforeFirstTask => self.start_state.as_ref(),
             StartPoint::AfterLastTask => self.state_after_tasks(lesson),
             StartPoint::AfterTask { index } => self.played_tasks.get(index).map(PlayedTask::end_state),

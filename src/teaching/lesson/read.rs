@@ -373,9 +373,9 @@ impl LessonReader {
     }
 
     /// Adds an error that does not prevent playing the lesson. Errors beyond the limit are not even located.
-    fn report_recoverable(&mut self, fault: impl FnOnce(&LessonFile) -> LessonProblem) {
+    fn report_recoverable(&mut self, problem: impl FnOnce(&LessonFile) -> LessonProblem) {
         if self.problems.len() < MAX_PROBLEMS {
-            self.problems.push(fault(&self.file));
+            self.problems.push(problem(&self.file));
         }
     }
 }

@@ -215,7 +215,7 @@ impl Runner {
         runner
     }
 
-    /// The lesson.
+    /// The lesson that is being played.
     pub fn lesson(&self) -> &Arc<Lesson> {
         &self.lesson
     }

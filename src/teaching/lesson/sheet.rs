@@ -5,8 +5,8 @@
 //! then options that are neither chosen nor correct.
 //!
 //! ```text
-//! Who wins the election?        an item with the tone `Important`
-//!  1  n1                        two options, with the tone `OpenOption` and the keys 1 and 2
+//! Who wins the election?        an item with the role `Important`
+//!  1  n1                        two options, with the role `OpenOption` and the keys 1 and 2
 //!  2  nobody
 //! ```
 
@@ -22,13 +22,13 @@ mod wrap;
 /// The role of an item, which determines how it is drawn.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TextRole {
-    /// Important text.
+    /// A question or a heading.
     Important,
-    /// An explanation.
+    /// Ordinary prose.
     Explanation,
-    /// Earlier text.
+    /// A reminder or a side remark, which is drawn in gray.
     EarlierText,
-    /// The conclusion.
+    /// The result of a task.
     Conclusion,
     /// An option of an open question.
     OpenOption {
@@ -49,7 +49,7 @@ pub enum TextRole {
         /// Whether it holds.
         is_met: bool,
     },
-    /// A hint.
+    /// A hint that the learner has asked for.
     Hint,
     /// A deliverable message.
     Message {
@@ -103,11 +103,11 @@ pub enum Click {
 /// One item of a page, before wrapping.
 #[derive(Clone, Debug, PartialEq)]
 pub struct SheetItem {
-    /// Its role.
+    /// How it is drawn and spaced.
     pub role: TextRole,
     /// The key that chooses it, or a mark; empty for none.
     pub key: String,
-    /// Its content.
+    /// Its paragraphs, list items and table rows.
     pub blocks: Vec<Block>,
     /// What a click on it does.
     pub click: Click,
@@ -115,18 +115,18 @@ pub struct SheetItem {
 
 impl SheetItem {
     /// An item without a key or a click action.
-    pub fn new(tone: TextRole, blocks: Vec<Block>) -> SheetItem {
-        SheetItem { role: tone, key: String::new(), blocks, click: Click::None }
+    pub fn new(role: TextRole, blocks: Vec<Block>) -> SheetItem {
+        SheetItem { role, key: String::new(), blocks, click: Click::None }
     }
 
     /// An item of unstyled text.
-    pub fn plain(tone: TextRole, words: impl Into<String>) -> SheetItem {
-        SheetItem::new(tone, paragraph(words))
+    pub fn plain(role: TextRole, words: impl Into<String>) -> SheetItem {
+        SheetItem::new(role, paragraph(words))
     }
 
-    /// An item of unstyled text that begins with the mark of its tone.
-    pub(crate) fn with_role_marker(tone: TextRole, words: impl Into<String>) -> SheetItem {
-        SheetItem::plain(tone, words).with_key("-", Click::None)
+    /// An item of unstyled text that begins with the mark of its role.
+    pub(crate) fn with_role_marker(role: TextRole, words: impl Into<String>) -> SheetItem {
+        SheetItem::plain(role, words).with_key("-", Click::None)
     }
 
     /// Sets the item's key and click action.
@@ -151,8 +151,8 @@ pub struct SheetRow {
 }
 
 impl SheetRow {
-    fn empty(tone: TextRole, indent: usize, click: Click) -> SheetRow {
-        SheetRow { role: tone, key_or_marker: String::new(), indent, spans: Vec::new(), click }
+    fn empty(role: TextRole, indent: usize, click: Click) -> SheetRow {
+        SheetRow { role, key_or_marker: String::new(), indent, spans: Vec::new(), click }
     }
 }
 
@@ -261,11 +261,11 @@ fn push_item(
         return;
     };
 
-    let SheetItem { role: tone, click, .. } = *item;
+    let SheetItem { role, click, .. } = *item;
     let mut key = item.key.clone();
     for (index, block) in blocks.iter().enumerate() {
         if index > 0 && compactness.has_empty_rows() && begins_paragraph(block, &blocks[index - 1]) {
-            rows.push(SheetRow::empty(tone, indent, click));
+            rows.push(SheetRow::empty(role, indent, click));
         }
 
         let lines = if block.is_table_row() {
@@ -275,7 +275,7 @@ fn push_item(
         };
         for spans in lines {
             // Only the first row has the key.
-            rows.push(SheetRow { role: tone, key_or_marker: std::mem::take(&mut key), indent, spans, click });
+            rows.push(SheetRow { role, key_or_marker: std::mem::take(&mut key), indent, spans, click });
         }
     }
 }

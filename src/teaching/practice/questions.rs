@@ -148,9 +148,9 @@ fn is_last_request_answered(sim: &dyn Simulation) -> bool {
 
 /// A question about one kind of event, with all its answers and traps.
 ///
-/// The learner plays one node, whose knowledge is a [`NodeView`]. A question is asked [`event_kind`](Self::event_kind)
-/// one kind of event, [`applies_when`](Self::applies_when) its condition holds. In a table, the quoted names select its
-/// texts in the catalog, and a comment quotes the text of each answer.
+/// The learner plays one node, whose knowledge is a [`NodeView`]. The question can be asked about an event of its
+/// [`event_kind`](Self::event_kind) if the condition [`applies_when`](Self::applies_when) holds. In a table, the quoted
+/// names select its texts in the catalog, and a comment quotes the text of each answer.
 ///
 /// An answer is right if the condition given to [`PossibleAnswer::right_if`] holds, and the protocol then follows one
 /// of the rules in [`PossibleAnswer::by_rules`]. If the learner gives it wrongly, the node acts out the effect in

@@ -63,7 +63,7 @@ impl Sabotage {
             let Some(harmful) = quickly_harmful_answer(&case, excluded).await else { continue };
 
             let consequences = all_consequences(&case).await;
-            let harmful_count = consequences.iter().filter(|aftermath| aftermath.is_harmful_here()).count();
+            let harmful_count = consequences.iter().filter(|outcome| outcome.is_harmful_here()).count();
             if harmful_count == 1 {
                 self.case = Arc::new(case);
                 self.consequences = consequences;
@@ -80,7 +80,7 @@ impl Sabotage {
 
     /// The index of the answer that does harm.
     pub(crate) fn harmful_answer_index(&self) -> usize {
-        self.consequences.iter().position(|aftermath| aftermath.is_harmful_here()).unwrap_or_default()
+        self.consequences.iter().position(|outcome| outcome.is_harmful_here()).unwrap_or_default()
     }
 
     /// The consequences of an answer by its index.

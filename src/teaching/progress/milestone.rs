@@ -78,12 +78,12 @@ impl Milestone {
             language.catalog().get(&format!("course.rules-{part}")),
         )];
         for card in course::lessons_of(part).filter(|card| self.is_done(card)) {
-            let tone = if card.id == self.lesson.id {
+            let role = if card.id == self.lesson.id {
                 TextRole::NewRule
             } else {
                 TextRole::Condition { is_met: true }
             };
-            items.push(SheetItem::with_role_marker(tone, card.takeaway_rule(language)));
+            items.push(SheetItem::with_role_marker(role, card.takeaway_rule(language)));
         }
         items
     }

@@ -65,7 +65,7 @@ fn check_solution(
         Ok(tried) => tried,
         Err(problem) => {
             // Do not report a failing command twice.
-            if checker.faults.iter().all(|known| known.line != problem.line) {
+            if checker.problems.iter().all(|known| known.line != problem.line) {
                 checker.push(|_| problem);
             }
             return None;

@@ -199,9 +199,9 @@ fn scopes<'a>(lesson: &'a Lesson, playthrough: &'a Playthrough) -> Vec<Scope<'a>
         }
     }
 
-    for explore in &lesson.proof_searches {
-        let start = playthrough.state_at(explore.start_point, lesson);
-        scopes.push(Scope { claims: NO_CLAIMS, passages: vec![Passage::prompt(&explore.text, start)] });
+    for proof in &lesson.proof_searches {
+        let start = playthrough.state_at(proof.start_point, lesson);
+        scopes.push(Scope { claims: NO_CLAIMS, passages: vec![Passage::prompt(&proof.text, start)] });
     }
     scopes
 }
@@ -366,8 +366,8 @@ fn check_values(checker: &mut Checker<'_>, prose: &Prose, facts: Option<&Facts>)
     }
 }
 
-fn placeholder_error(insert: &PlaceholderContent, facts: Option<&Facts>) -> Option<Diagnostic> {
-    match insert {
+fn placeholder_error(content: &PlaceholderContent, facts: Option<&Facts>) -> Option<Diagnostic> {
+    match content {
         PlaceholderContent::ActionKey(name) if key_of_action(name).is_none() => {
             Some(Diagnostic::unknown_word("check.key", name, all_action_keys().map(|(name, _)| *name)))
         }
@@ -429,8 +429,7 @@ fn check_reference(checker: &mut Checker<'_>, prose: &Prose, reference: &Referen
     let (key, known): (_, Vec<&str>) = if reference.is_source {
         ("check.source", lesson.sources.iter().map(|source| source.id.get_ref().as_str()).collect())
     } else {
-        let ids =
-            claims.iter().map(|(id, _)| id).chain(lesson.proof_searches.iter().map(|explore| &explore.id));
+        let ids = claims.iter().map(|(id, _)| id).chain(lesson.proof_searches.iter().map(|proof| &proof.id));
         ("check.claim", ids.map(|id| id.get_ref().as_str()).chain([OK]).collect())
     };
     if !known.contains(&reference.id.as_str()) {

@@ -21,33 +21,33 @@ const MAX_SHOWN_COMMANDS: usize = 40;
 
 pub(super) fn check_searches(checker: &mut Checker<'_>, playthrough: &Playthrough) {
     let mut states_left = MAX_TOTAL_STATES;
-    for explore in &checker.lesson.proof_searches {
-        check_search_text(checker, explore);
+    for proof in &checker.lesson.proof_searches {
+        check_search_text(checker, proof);
         if !checker.runs_searches() {
             continue;
         }
 
-        let Some(played_state) = playthrough.state_at(explore.start_point, checker.lesson) else { continue };
+        let Some(played_state) = playthrough.state_at(proof.start_point, checker.lesson) else { continue };
         let start = playthrough.run.history().cluster_at(played_state.moment);
-        match run_search(explore, &*start, checker.threads, states_left) {
+        match run_search(proof, &*start, checker.threads, states_left) {
             Ok((search, is_proved)) => {
                 states_left = states_left.saturating_sub(search.progress().states);
-                record_result(checker, explore, &search, is_proved);
+                record_result(checker, proof, &search, is_proved);
             }
             Err(error) => {
-                checker.report_inside(error_location(explore), 0, Diagnostic { column: None, ..error })
+                checker.report_inside(error_location(proof), 0, Diagnostic { column: None, ..error })
             }
         }
     }
 }
 
 /// Notes a search that has proved its claim, and reports any other. `is_proved` is `None` if it was inconclusive.
-fn record_result(checker: &mut Checker<'_>, explore: &ProofSearch, search: &Search, is_proved: Option<bool>) {
+fn record_result(checker: &mut Checker<'_>, proof: &ProofSearch, search: &Search, is_proved: Option<bool>) {
     let states = search.progress().states;
     let bounds = search.bounds_as_options();
-    let error_key = match (is_proved, &explore.property) {
+    let error_key = match (is_proved, &proof.property) {
         (Some(true), _) => {
-            let id = Some(explore.id.get_ref().clone());
+            let id = Some(proof.id.get_ref().clone());
             checker.searches.push(CompletedSearch { id, states, bounds });
             return;
         }
@@ -65,21 +65,21 @@ fn record_result(checker: &mut Checker<'_>, explore: &ProofSearch, search: &Sear
     let evidence = counterexample.iter().take(MAX_SHOWN_COMMANDS).map(ScriptCommand::to_string).collect();
     checker.push(|lesson| LessonProblem {
         evidence,
-        ..lesson.file.problem_in_string(error_location(explore), 0, error)
+        ..lesson.file.problem_in_string(error_location(proof), 0, error)
     });
 }
 
 /// What an error about a search points at: its expression, or its id if it has none.
-fn error_location(explore: &ProofSearch) -> &Spanned<String> {
-    explore.expression().map_or(&explore.id, |expr| &expr.source)
+fn error_location(proof: &ProofSearch) -> &Spanned<String> {
+    proof.expression().map_or(&proof.id, |expr| &expr.source)
 }
 
 /// Checks that the text of a search states the number of states and at least one bound, and mentions no bound that is
 /// unlimited.
-fn check_search_text(checker: &mut Checker<'_>, explore: &ProofSearch) {
+fn check_search_text(checker: &mut Checker<'_>, proof: &ProofSearch) {
     let mut has_states = false;
     let mut has_bound = false;
-    for (_, prose) in explore.text.all() {
+    for (_, prose) in proof.text.all() {
         for placeholder in &prose.text.placeholders {
             let PlaceholderContent::SearchNumber(name) = &placeholder.content else { continue };
             if name == "states" {
@@ -89,7 +89,7 @@ fn check_search_text(checker: &mut Checker<'_>, explore: &ProofSearch) {
 
             // A search always has a depth, even without a bound on it.
             has_bound = true;
-            if name != "depth" && bound(&explore.bounds, name).is_none() {
+            if name != "depth" && bound(&proof.bounds, name).is_none() {
                 let error = Diagnostic::about_word("check.explore-any", name);
                 checker.report_inside(&prose.source, placeholder.byte_range.start, error);
             }
@@ -100,9 +100,9 @@ fn check_search_text(checker: &mut Checker<'_>, explore: &ProofSearch) {
     if has_states && has_bound {
         return;
     }
-    let Some((_, first)) = explore.text.all().next() else { return };
+    let Some((_, first)) = proof.text.all().next() else { return };
     let names = search_number_names(checker.lesson.setup.profile());
-    let bounded = names.filter(|name| *name != "states" && bound(&explore.bounds, name).is_some());
+    let bounded = names.filter(|name| *name != "states" && bound(&proof.bounds, name).is_some());
     let message = UiText::plain("check.explore-numbers").with("right", Datum::texts(bounded));
     checker.report(&first.source.span(), message);
 }

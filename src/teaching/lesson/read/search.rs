@@ -18,27 +18,27 @@ impl LessonReader {
     /// Parses a search. It may start after any of the tasks with these ids.
     pub(super) fn read_search(
         &mut self,
-        explore: &mut TomlFields<'_>,
+        fields: &mut TomlFields<'_>,
         task_ids: &[&str],
     ) -> Option<ProofSearch> {
-        let id = self.read_id(explore);
-        let from: Option<SpannedText> = explore.optional("from");
+        let id = self.read_id(fields);
+        let from: Option<SpannedText> = fields.optional("from");
         let from = match from {
             Some(name) => self.look_up(&name, &starting_points(task_ids)),
             None => Some(StartPoint::BeforeFirstTask),
         };
 
-        let is_dead_end = explore.optional("dead_end");
+        let is_dead_end = fields.optional("dead_end");
         let profile = self.grammar.profile;
         let defaults =
             if is_dead_end { search::dead_end_bounds(profile) } else { search::default_bounds(profile) };
         let defaults = search::move_requests_to_proposers(defaults, &self.setup.config);
-        let bounds = self.read_bounds(explore, Bounds { states: Some(MAX_STATES), ..defaults });
+        let bounds = self.read_bounds(fields, Bounds { states: Some(MAX_STATES), ..defaults });
         let number_names: Vec<&str> = search_number_names(profile).collect();
-        let text = self.read_required_text(explore.optional("text"), &id, &number_names);
+        let text = self.read_required_text(fields.optional("text"), &id, &number_names);
 
         // A search proves exactly one property.
-        let property = match (explore.optional("never"), explore.optional("always"), is_dead_end) {
+        let property = match (fields.optional("never"), fields.optional("always"), is_dead_end) {
             (Some(never), None, false) => self.read_expression(never).map(SearchProperty::Never),
             (None, Some(always), false) => self.read_always(always).map(SearchProperty::Always),
             (None, None, true) => Some(SearchProperty::DeadEnd),
@@ -63,11 +63,11 @@ impl LessonReader {
     }
 
     /// Parses the bounds, which are named as in texts or on the command line. The others keep their defaults.
-    fn read_bounds(&mut self, explore: &mut TomlFields<'_>, mut bounds: Bounds) -> Bounds {
+    fn read_bounds(&mut self, fields: &mut TomlFields<'_>, mut bounds: Bounds) -> Bounds {
         let Grammar { profile, nodes, .. } = self.grammar;
         for (name, option) in SEARCH_NUMBERS.into_iter().chain(NON_NUMERIC_BOUNDS) {
-            let by_name: Option<Spanned<Value>> = explore.optional(name);
-            let by_option: Option<Spanned<Value>> = explore.optional(option);
+            let by_name: Option<Spanned<Value>> = fields.optional(name);
+            let by_option: Option<Spanned<Value>> = fields.optional(option);
             let Some(value) = by_name.or(by_option) else { continue };
 
             let argument = as_argument(value.get_ref());

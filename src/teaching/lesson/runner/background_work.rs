@@ -35,12 +35,12 @@ impl Runner {
     /// text once they finish.
     pub fn start_searches(&mut self, wait: bool) {
         let lesson = self.lesson.clone();
-        for (index, explore) in lesson.proof_searches.iter().enumerate() {
+        for (index, proof) in lesson.proof_searches.iter().enumerate() {
             let has_started = self.searches.contains_key(&index);
-            if has_started || !self.cites_search(explore) {
+            if has_started || !self.cites_search(proof) {
                 continue;
             }
-            let Some(played_state) = self.playthrough.state_at(explore.start_point, &lesson) else {
+            let Some(played_state) = self.playthrough.state_at(proof.start_point, &lesson) else {
                 continue;
             };
 
@@ -56,8 +56,8 @@ impl Runner {
     }
 
     /// Whether a text on the page refers to this search.
-    pub(super) fn cites_search(&self, explore: &ProofSearch) -> bool {
-        self.page_texts().iter().any(|text| text.cites_claim(explore.id.get_ref()))
+    pub(super) fn cites_search(&self, proof: &ProofSearch) -> bool {
+        self.page_texts().iter().any(|text| text.cites_claim(proof.id.get_ref()))
     }
 
     /// Polls the background work, and returns whether a started search has no result yet.

@@ -37,8 +37,8 @@ impl Runner {
     fn task_items(&self) -> Vec<SheetItem> {
         let TaskText { introduction, main } = self.task_text();
         let is_question = self.task().kind == TaskKind::Predict && main.len() == 1;
-        let tone = if is_question { TextRole::Important } else { TextRole::Explanation };
-        let mut items = vec![SheetItem::new(TextRole::Explanation, introduction), SheetItem::new(tone, main)];
+        let role = if is_question { TextRole::Important } else { TextRole::Explanation };
+        let mut items = vec![SheetItem::new(TextRole::Explanation, introduction), SheetItem::new(role, main)];
 
         for (index, option) in self.answer_options().into_iter().enumerate() {
             let is_selected = self.chosen_option() == Some(index);
@@ -106,9 +106,9 @@ impl Runner {
 
             // A solution may break a condition for a while, so it is marked only once the exercise is lost.
             let is_broken = !is_met && self.moves_to_undo_loss().is_some() && self.held_at_start(index);
-            let tone =
+            let role =
                 if is_broken { TextRole::ConditionNoLongerMet } else { TextRole::Condition { is_met } };
-            items.push(SheetItem::new(tone, condition).with_key("-", Click::None));
+            items.push(SheetItem::new(role, condition).with_key("-", Click::None));
         }
         items
     }
@@ -160,8 +160,8 @@ impl Runner {
 
         for paragraph in self.outcome() {
             let is_conclusion = paragraph.kind == ParagraphKind::Conclusion;
-            let tone = if is_conclusion { TextRole::Conclusion } else { TextRole::Explanation };
-            items.push(SheetItem::new(tone, paragraph.blocks));
+            let role = if is_conclusion { TextRole::Conclusion } else { TextRole::Explanation };
+            items.push(SheetItem::new(role, paragraph.blocks));
         }
         items
     }
@@ -170,7 +170,7 @@ impl Runner {
     fn marked_option(&self, index: usize, option: &AnswerOption) -> SheetItem {
         let is_chosen = self.chosen_option() == Some(index);
         let is_correct = self.correct_option() == Some(index);
-        let (tone, label_key) = match (is_chosen, is_correct) {
+        let (role, label_key) = match (is_chosen, is_correct) {
             (true, true) => (TextRole::Answer { is_correct }, Some("diagram.mine-right")),
             (true, false) => (TextRole::Answer { is_correct }, Some("diagram.mine")),
             (false, true) => (TextRole::CorrectOption, Some("diagram.right")),
@@ -183,7 +183,7 @@ impl Runner {
         {
             first_block.spans.insert(0, self.option_label(key));
         }
-        SheetItem::new(tone, blocks).with_key(option_key(index), Click::None)
+        SheetItem::new(role, blocks).with_key(option_key(index), Click::None)
     }
 
     /// The label with this catalog key, followed by a space except in Chinese.
@@ -202,7 +202,7 @@ impl Runner {
                 self.language.catalog().get("exam.broken-run"),
             ));
         }
-        items.extend(self.exam_text().into_iter().map(|(tone, blocks)| SheetItem::new(tone, blocks)));
+        items.extend(self.exam_text().into_iter().map(|(role, blocks)| SheetItem::new(role, blocks)));
         items
     }
 

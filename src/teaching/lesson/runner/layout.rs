@@ -81,12 +81,11 @@ impl Runner {
     /// Whether a screen of this size shows the page's whole text at once, and the essential rows of its excerpt.
     pub(in crate::teaching::lesson) fn fits_on(&mut self, size: (u16, u16)) -> bool {
         let text = self.text_rows(&self.page_items(), text_columns(size.0).into());
-        let PageLayout { excerpt_area, text_area: words, .. } =
-            self.task_layout(size, text, &self.run_views()).page;
+        let PageLayout { excerpt_area, text_area, .. } = self.task_layout(size, text, &self.run_views()).page;
         let code_rows = self
             .excerpt()
             .map_or(0, |excerpt| excerpt.rows_without_comments(self.language, excerpt_area.columns).len());
-        text.total <= words.rows.into() && code_rows <= excerpt_area.rows.into()
+        text.total <= text_area.rows.into() && code_rows <= excerpt_area.rows.into()
     }
 
     /// Measures the text of the current page, which has these items.

@@ -18,7 +18,7 @@ use std::sync::Arc;
 /// A run that begins at the lesson's current state, and belongs to the learner.
 #[derive(Debug)]
 pub struct LearnerRun {
-    /// The learner's run.
+    /// The lesson's events up to the task, followed by the learner's moves.
     pub run: Session,
     /// Its progress toward the task's conditions.
     pub attempt: TaskAttempt,

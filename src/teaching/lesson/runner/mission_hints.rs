@@ -1,6 +1,7 @@
 //! The hints of a mission. Each [written hint that fits](Runner::fitting_hints) is shown once, and on a screen the last
-//! one again after a move. After those, and while the goal is missed, a hint names the next move of a [`WinningScript`], or the earlier state in which that begins. Once a
-//! move was offered for a goal, its written hints may be outdated, and are held back until the learner rewinds.
+//! one again after a move. After those, and while the goal is missed, a hint names the next move of a [`WinningScript`], or
+//! the earlier state in which that begins. Once a move was offered for a goal, its written hints may be outdated, and are
+//! held back until the learner rewinds.
 //!
 //! The way is kept while the learner follows it. Each move shortens it, so the hints cannot lead in a circle.
 //! The learner's run may be lent to the lab, so the methods take it as an argument.

@@ -30,7 +30,7 @@ pub enum ParagraphKind {
     },
     /// Why the learner's answer is wrong.
     WhyWrong,
-    /// The conclusion.
+    /// The conclusion of the task, or the answer to the exam question.
     Conclusion,
     /// The result of a search, with its numbers.
     SearchResult,
@@ -44,9 +44,9 @@ const NEWEST_CAPTION: ParagraphKind = ParagraphKind::BeatExplanation { newest: t
 /// A paragraph of a page.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Paragraph {
-    /// Its kind.
+    /// Lets a front end leave out what an earlier page has said.
     pub kind: ParagraphKind,
-    /// Its content.
+    /// Its text, with the placeholders filled in.
     pub blocks: Vec<Block>,
 }
 
@@ -58,7 +58,7 @@ impl Paragraph {
 
 impl Runner {
     /// The current text. The [options](Runner::answer_options) of a question and the
-    /// [aims](Runner::conditions_with_status) of an exercise are separate.
+    /// [conditions](Runner::conditions_with_status) of an exercise are separate.
     pub fn text(&self) -> Vec<Paragraph> {
         let mut paragraphs = Vec::from_iter(self.opening_paragraph());
         match self.page {
@@ -165,13 +165,13 @@ impl Runner {
     /// The results of the page's finished searches. During layout, unfinished ones count too, with placeholder numbers.
     pub(super) fn search_results(&self) -> Vec<Vec<Block>> {
         let mut results = Vec::new();
-        for (index, explore) in self.lesson.proof_searches.iter().enumerate() {
+        for (index, proof) in self.lesson.proof_searches.iter().enumerate() {
             let numbers = self.searches.get(&index).and_then(|result| result.get());
             let is_shown = numbers.is_some() || self.is_measuring_layout;
-            if !is_shown || !self.cites_search(explore) {
+            if !is_shown || !self.cites_search(proof) {
                 continue;
             }
-            let Some(prose) = explore.text.get(self.language) else { continue };
+            let Some(prose) = proof.text.get(self.language) else { continue };
 
             let look_up_number = |name: &str| match numbers {
                 Some(numbers) => numbers.get(name).cloned(),

@@ -76,12 +76,12 @@ fn groups(items: &[SheetItem]) -> Vec<Vec<SheetItem>> {
     parts.chunk_by(|item, next| belong_together(item.role, next.role)).map(<[SheetItem]>::to_vec).collect()
 }
 
-fn belong_together(tone: TextRole, next: TextRole) -> bool {
-    let is_aim = |tone| {
-        matches!(tone, TextRole::Condition { .. } | TextRole::ConditionNoLongerMet | TextRole::NewRule)
+fn belong_together(role: TextRole, next: TextRole) -> bool {
+    let is_aim = |role| {
+        matches!(role, TextRole::Condition { .. } | TextRole::ConditionNoLongerMet | TextRole::NewRule)
     };
-    let leads_to_option = next.is_option() && (tone.is_option() || tone == TextRole::Important);
-    leads_to_option || (is_aim(next) && (is_aim(tone) || tone == TextRole::Important))
+    let leads_to_option = next.is_option() && (role.is_option() || role == TextRole::Important);
+    leads_to_option || (is_aim(next) && (is_aim(role) || role == TextRole::Important))
 }
 
 fn rows_of(group: &[SheetItem], columns: usize) -> Passage {

@@ -1,7 +1,7 @@
 //! Questions about a whole cluster or a history of its clients, as exams ask them.
 //!
 //! The states come from random runs of a simplified protocol, so they can occur unless a question is about that. The
-//! answers come from [`search::exact`](crate::search::exact) and the [linearizability](crate::checkers::client_log)
+//! answers come from [`search::exact`](crate::search::exact) and the [linearizability](crate::model::linearizability)
 //! checker. The texts are in the catalog under `practice.cluster`.
 
 use super::PracticeRule;
