@@ -16,6 +16,7 @@ use synod::explain::why::{CausalHistory, NonEvent, Subject};
 use synod::i18n::{Language, MessageCatalog};
 use synod::model::{Diagnostic, InjectedBug, Profile, UiText};
 use synod::session::{CommandError, Outcome, Session, describe};
+use synod::sim::script::resolve::message_address;
 use synod::sim::{Step, parse};
 
 /// A catalog that shows each sentence as its key and values. Only joining words are real; for rules in explanations,
@@ -213,7 +214,7 @@ fn told(step: &Step) -> String {
     let message = step
         .message
         .as_ref()
-        .map_or(String::new(), |message| format!(" {}", describe::message_address(&**message, &step.names)));
+        .map_or(String::new(), |message| format!(" {}", message_address(&**message, &step.names)));
     let lost = step.describe_drop().map_or(String::new(), |lost| format!(" {}", lost.key));
     let time = if step.time > 0 { format!(" @{}ms", step.time) } else { String::new() };
     let mut text = format!("{}{time} {}{message}{lost}\n", step.number, step.event);
@@ -229,7 +230,7 @@ fn told(step: &Step) -> String {
     }
     if !step.sent.is_empty() {
         let sent: Vec<String> =
-            step.sent.iter().map(|message| describe::message_address(&**message, &step.names)).collect();
+            step.sent.iter().map(|message| message_address(&**message, &step.names)).collect();
         text.push_str(&format!("  -> {}\n", sent.join(", ")));
     }
     for (told, _) in &step.acknowledged {

@@ -124,7 +124,7 @@ fn two_old_promises_keep_the_other_value_possible() {
     let flying: Vec<_> = facts
         .messages
         .iter()
-        .map(|flight| synod::session::describe::message_address(&*flight.message, NodeNames::STANDARD))
+        .map(|flight| synod::sim::script::resolve::message_address(&*flight.message, NodeNames::STANDARD))
         .collect();
     assert_eq!(
         (flying, synod::protocol::paxos::paxos_record(&facts.safety).chosen.len()),
