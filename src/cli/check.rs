@@ -16,7 +16,6 @@ use crate::i18n::MessageCatalog;
 use crate::model::decoding::decode;
 use crate::model::{Diagnostic, ErrorKind};
 use crate::search;
-use crate::session::describe;
 use crate::storage::files;
 use crate::teaching::lesson::check::cross_references::{self, LessonToCheck};
 use crate::teaching::lesson::check::{self, CheckReport, CompletedSearch, TestedConclusion};
@@ -77,7 +76,7 @@ pub fn check(paths: &[PathBuf], draft: bool, no_color: bool, catalog: &MessageCa
         results.add_file(&checked);
     }
     for problem in &problems {
-        results.stderr += &format!("synod: {}\n", describe::diagnostic(problem, catalog));
+        results.stderr += &format!("synod: {}\n", catalog.diagnostic(problem));
     }
 
     let is_success = !sources.is_empty() && problems.is_empty() && results.valid_lessons == sources.len();
@@ -115,7 +114,7 @@ impl Results<'_> {
 
     /// Adds a fault as an error, or as a warning if it is a missing translation in a draft.
     fn add_problem(&mut self, checked: &CheckedFile<'_>, problem: &LessonProblem) {
-        let message = describe::diagnostic(&problem.diagnostic, self.catalog);
+        let message = self.catalog.diagnostic(&problem.diagnostic);
         let is_missing_translation = problem.diagnostic.is(ErrorKind::MissingTranslation);
         if self.are_drafts && is_missing_translation {
             let message = self.catalog.fill("check.draft", &[("what", message.into())]);
@@ -129,7 +128,7 @@ impl Results<'_> {
     fn add_valid_lesson(&mut self, checked: &CheckedFile<'_>, lesson: &Arc<Lesson>) {
         let false_conclusions = checked.conclusions.iter().flat_map(|tested| &tested.warnings);
         for warning in check::warnings(lesson).iter().chain(false_conclusions) {
-            let message = describe::diagnostic(&warning.diagnostic, self.catalog);
+            let message = self.catalog.diagnostic(&warning.diagnostic);
             self.add_message(checked, warning, &message, Severity::Warning);
         }
         self.stdout += &describe_lesson(lesson, checked, self.catalog);

@@ -9,7 +9,7 @@ use std::fmt;
 
 impl MessageCatalog {
     /// Translates an error, followed by its suggestion, its list of valid words and the right syntax if it has them.
-    pub(crate) fn diagnostic(&self, error: &Diagnostic) -> String {
+    pub fn diagnostic(&self, error: &Diagnostic) -> String {
         let mut text = self.format(&error.message);
 
         if let Some(suggestion) = &error.suggestion {

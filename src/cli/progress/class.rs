@@ -6,7 +6,6 @@ use super::results::{Counts, LessonResult};
 use super::students::{Student, readable_progress};
 use crate::i18n::MessageCatalog;
 use crate::model::{Datum, UiText};
-use crate::session::describe;
 use crate::teaching::progress::record::Progress;
 use crate::util::text::{escape_controls, join};
 use crate::util::text_layout::{self, Alignment, wrap};
@@ -59,7 +58,7 @@ impl Report<'_> {
     /// Why a file of a student could not be read.
     fn problem(&self, student: &Student) -> Option<String> {
         let error = student.error.as_ref()?;
-        Some(escape_controls(&describe::diagnostic(error, self.catalog)).into_owned())
+        Some(escape_controls(&self.catalog.diagnostic(error)).into_owned())
     }
 
     /// The list of lessons, a row for each student, and the questions that were missed most.

@@ -4,7 +4,6 @@
 use crate::common::tier::sample;
 use std::sync::Arc;
 use synod::i18n::Language;
-use synod::session::describe;
 use synod::session::incidents::incidents;
 use synod::teaching::lesson::format::{CHAPTERS, TaskKind};
 use synod::teaching::lesson::library::{self, LessonCard};
@@ -16,7 +15,7 @@ fn the_claims_of_all_lessons_are_proved() {
     for (name, bytes) in library::files() {
         // `.ci/run soak-lessons` proves the searches with an optimized program.
         let problems = check::check_file(bytes, 0).1.problems.into_iter().map(|problem| {
-            let said = describe::diagnostic(&problem.diagnostic, Language::En.catalog());
+            let said = Language::En.catalog().diagnostic(&problem.diagnostic);
             format!("{name}:{}: {said} {:?}", problem.line, problem.evidence)
         });
         assert_eq!(problems.collect::<Vec<_>>(), Vec::<String>::new());
@@ -33,7 +32,7 @@ fn the_claims_of_all_incidents_are_proved() {
         let texts = written.lines().position(|line| line == "[objective]").unwrap();
         let problems = check::check_file(written.as_bytes(), 0).1.problems.into_iter();
         let problems = problems.filter(|problem| problem.line > texts).map(|problem| {
-            let said = describe::diagnostic(&problem.diagnostic, Language::En.catalog());
+            let said = Language::En.catalog().diagnostic(&problem.diagnostic);
             let line = written.lines().nth(problem.line - 1).unwrap_or_default();
             format!("{name}: {said} {:?}\n{line}", problem.evidence)
         });

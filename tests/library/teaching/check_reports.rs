@@ -3,7 +3,7 @@
 use crate::common::tier::Thin;
 use crate::teaching::edits::{changed, run};
 use synod::i18n::Language;
-use synod::session::{Session, describe};
+use synod::session::Session;
 use synod::teaching::lesson::Lesson;
 use synod::util::text_layout::width;
 
@@ -68,7 +68,7 @@ fn error_of_command(command: &str) -> Option<String> {
          [[task]]\nid = 'only'\ntext.en = 'Look.'\nstart = ['{command}']\n"
     );
     let problems = Lesson::parse(source.as_bytes()).err()?;
-    Some(describe::diagnostic(&problems[0].diagnostic, Language::En.catalog()))
+    Some(Language::En.catalog().diagnostic(&problems[0].diagnostic))
 }
 
 #[test]

@@ -2,7 +2,6 @@
 
 use crate::teaching::edits::{BASE, changed};
 use synod::i18n::Language;
-use synod::session::describe;
 use synod::teaching::lesson::check::check_file;
 use synod::teaching::lesson::file::LessonProblem;
 
@@ -54,7 +53,7 @@ fn a_value_of_the_wrong_type_is_explained_without_the_words_of_the_parser() {
             let lesson = MISSION.replacen(line, &format!("{key} = {value}"), 1);
             let (_, found) = synod::teaching::lesson::Lesson::parse_leniently(lesson.as_bytes());
             for problem in found {
-                let message = describe::diagnostic(&problem.diagnostic, Language::Zh.catalog());
+                let message = Language::Zh.catalog().diagnostic(&problem.diagnostic);
                 assert!(!message.contains("expected"), "{key} = {value}: {message}");
                 errors += 1;
             }

@@ -2,7 +2,6 @@
 
 use crate::teaching::edits::{BASE, changed, faults, found, line_of, run};
 use synod::i18n::Language;
-use synod::session::describe;
 
 /// A text, its replacement, the key of the expected mistake, and a text on its line.
 type Mutant = (&'static str, &'static str, &'static str, &'static str);
@@ -210,7 +209,7 @@ fn each_mutant_is_rejected_with_its_location_and_a_correction() {
             continue;
         };
         for language in Language::all() {
-            let said = describe::diagnostic(&problem.diagnostic, language.catalog());
+            let said = language.catalog().diagnostic(&problem.diagnostic);
             assert!(said.chars().count() > 8 && !said.contains("{{ ") && said != *key, "{key}: {said}");
         }
     }

@@ -8,8 +8,8 @@
 use crate::i18n::MessageCatalog;
 use crate::model::labels::READ_PREFIX;
 use crate::model::{Diagnostic, NodeId, UiText};
+use crate::session::Session;
 use crate::session::complete::{ANY_VIOLATION, Completion, Suggestion, complete, complete_search};
-use crate::session::{Session, describe};
 use crate::tui::action::UiCommand;
 use crate::tui::lab::run::LabRun;
 use crate::tui::lab::run::requests::Recipient;
@@ -379,7 +379,7 @@ impl Prompt {
             lines.push(format!("{}: {}", suggestion.text, catalog.format(&suggestion.description)));
         }
         if let Some(error) = &self.error {
-            lines.push(describe::diagnostic(error, catalog));
+            lines.push(catalog.diagnostic(error));
         }
         lines
     }
@@ -408,7 +408,7 @@ impl Prompt {
         panel.controls = vec![vec![Item::main_button(catalog.get(submit_label), [UiCommand::OpenSelected])]];
 
         if let Some(error) = &self.error {
-            panel.add([Item::text(Look::Wrong, describe::diagnostic(error, catalog))]);
+            panel.add([Item::text(Look::Wrong, catalog.diagnostic(error))]);
         }
         panel.add(self.pasted.iter().map(|line| Item::text(Look::Preformatted, line)));
         panel.add((0..self.completion.suggestions.len()).map(|index| self.suggestion_button(index, catalog)));

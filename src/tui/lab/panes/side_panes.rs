@@ -21,7 +21,7 @@ pub(crate) fn add_printed(cx: PaneContext<'_>, name: &str, rows: &mut TextRows) 
     // The column is only for error messages about typed commands.
     let view = LocatedText { text: name.into(), column: 1 };
     let output = cx.run.session().show(Some(&view), cx.catalog);
-    let text = output.unwrap_or_else(|error| describe::diagnostic(&error, cx.catalog));
+    let text = output.unwrap_or_else(|error| cx.catalog.diagnostic(&error));
 
     for line in text.lines() {
         rows.paragraph(line, if line.contains('✗') { cx.theme.bad } else { cx.theme.text });

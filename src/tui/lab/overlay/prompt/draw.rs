@@ -11,7 +11,6 @@
 
 use super::{Prompt, SuggestionText};
 use crate::model::UiText;
-use crate::session::describe;
 use crate::tui::action::UiCommand;
 use crate::tui::lab::panes::drawing::PaneContext;
 use crate::tui::widgets::frame::SIDE_MARGINS;
@@ -88,7 +87,7 @@ impl Prompt {
             return Above::Remark(wrapped_lines(&catalog.format(&note), columns, theme.warn));
         }
         if let Some(error) = &self.error {
-            let text = format!("{} {}", theme.glyphs.no, describe::diagnostic(error, catalog));
+            let text = format!("{} {}", theme.glyphs.no, catalog.diagnostic(error));
             return Above::Remark(wrapped_lines(&text, columns, theme.bad));
         }
         if self.pasted.is_empty() {

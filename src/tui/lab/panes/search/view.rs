@@ -1,7 +1,6 @@
 //! The progress of a search, or the run that it has found.
 
 use super::SearchTask;
-use crate::session::describe;
 use crate::tui::lab::panes::drawing::PaneContext;
 use crate::tui::widgets::paint::{TextRows, widest};
 use crate::util::text_layout::{cut, pad};
@@ -37,7 +36,7 @@ fn add_search_state(cx: PaneContext<'_>, task: &SearchTask, rows: &mut TextRows)
     let has_ended_by_itself = report.progress.end.is_some();
 
     if let Some(error) = &report.error {
-        rows.paragraph(&describe::diagnostic(error, catalog), theme.bad);
+        rows.paragraph(&catalog.diagnostic(error), theme.bad);
     } else if task.search.is_some() {
         rows.paragraph(&progress, theme.text);
         let values = [("moment", task.moment.into()), ("bounds", report.describe_bounds(catalog))];
