@@ -110,6 +110,24 @@ pub fn grouped<K: PartialEq, T>(pairs: impl IntoIterator<Item = (K, T)>) -> Vec<
     groups
 }
 
+/// Merges each item with the first earlier one for which `merged` has a result.
+pub(crate) fn merge_by<T>(
+    items: impl IntoIterator<Item = T>,
+    merged: impl Fn(&T, &T) -> Option<T>,
+) -> Vec<T> {
+    let mut result = Vec::new();
+    'items: for item in items {
+        for earlier in &mut result {
+            if let Some(both) = merged(earlier, &item) {
+                *earlier = both;
+                continue 'items;
+            }
+        }
+        result.push(item);
+    }
+    result
+}
+
 /// Returns the longest start of a text whose characters have a total `size` of at most `max`.
 pub(crate) fn longest_prefix(text: &str, max: usize, size: impl Fn(char) -> usize) -> &str {
     let mut total = 0;

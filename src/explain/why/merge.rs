@@ -5,6 +5,7 @@
 use super::WhyAnswer;
 use crate::i18n::{Language, MessageCatalog};
 use crate::model::{Datum, NodeId, NodeSet, UiText};
+use crate::util::text::merge_by;
 
 /// The arguments that may grow from one node to several.
 const NODE_ARGUMENTS: [&str; 4] = ["node", "to", "from", "other"];
@@ -12,28 +13,12 @@ const NODE_ARGUMENTS: [&str; 4] = ["node", "to", "from", "other"];
 impl WhyAnswer {
     /// The answer as it is shown. A sentence that applies to several nodes appears once, where it first applied.
     pub(crate) fn with_sentences_merged(self) -> WhyAnswer {
-        let mut sentences: Vec<UiText> = Vec::new();
-        for text in self.sentences.into_iter().map(without_contact) {
+        let sentences = merge_by(self.sentences.into_iter().map(without_contact), |earlier, text| {
             // A cause belongs to the sentence before it, which names its node.
-            if catalog().is_part(&text.key) {
-                sentences.push(text);
-            } else {
-                combine_or_push(&mut sentences, text);
-            }
-        }
+            if catalog().is_part(&text.key) { None } else { combine(earlier, text) }
+        });
         WhyAnswer { sentences: sentences.into_iter().map(reflexive).collect(), ..self }
     }
-}
-
-/// Combines a text with the first sentence that differs only in its nodes, or else appends it.
-fn combine_or_push(sentences: &mut Vec<UiText>, text: UiText) {
-    for earlier in sentences.iter_mut() {
-        if let Some(combined) = combine(earlier, &text) {
-            *earlier = combined;
-            return;
-        }
-    }
-    sentences.push(text);
 }
 
 /// The form of a remedy that does not name the node of its request, if that is the node which reaches the goal. The

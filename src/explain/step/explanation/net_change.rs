@@ -15,6 +15,7 @@ use crate::model::{Datum, Event, Rule};
 use crate::protocol::classify::is_acknowledgment;
 use crate::sim::Step;
 use crate::sim::history::timeline::Timeline;
+use crate::util::text::merge_by;
 use std::collections::BTreeSet;
 
 /// The net change of consecutive steps, the last of which has led to this scene.
@@ -254,23 +255,4 @@ fn can_be_summarized(statement: &Statement, part: Option<&str>, rank: Rank) -> b
         Some(part) => statement.part(part).is_some(),
         None => statement.cause().is_some(),
     }
-}
-
-/// Merges each statement with the first earlier one that allows it.
-fn merge_by(
-    statements: impl IntoIterator<Item = Statement>,
-    merged: impl Fn(&Statement, &Statement) -> Option<Statement>,
-) -> Vec<Statement> {
-    let mut result: Vec<Statement> = Vec::new();
-
-    'statements: for statement in statements {
-        for earlier in &mut result {
-            if let Some(both) = merged(earlier, &statement) {
-                *earlier = both;
-                continue 'statements;
-            }
-        }
-        result.push(statement);
-    }
-    result
 }

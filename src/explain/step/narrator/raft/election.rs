@@ -12,6 +12,7 @@ use crate::protocol::raft::message::{APPEND, PREVOTE, VOTE, VOTE_REPLY};
 #[allow(clippy::wildcard_imports, reason = "a narrator names most rules of its protocol")]
 use crate::protocol::raft::rules::*;
 use crate::protocol::raft::{Raft, Role, raft_record};
+use crate::util::text::merge_by;
 
 /// The number of sentences that can follow an outcome: a cause and a consequence.
 const MAX_DETAILS: usize = 2;
@@ -318,24 +319,12 @@ fn reasons_for_refusals(
     refusers: NodeSet,
     context: &StepContext<'_>,
 ) -> Vec<Sentence> {
-    let mut sentences = Vec::new();
-    for voter in refusers.iter() {
+    let sentences = refusers.iter().map(|voter| {
         let refusal = refusals.iter().find(|message| message.from() == voter);
         let reason = refusal.and_then(|message| reason_for_refusal(*message, context));
-        merge_or_push(&mut sentences, reason.unwrap_or_else(|| plain_refusal(NodeSet::from_iter([voter]))));
-    }
-    sentences
-}
-
-/// Merges a sentence with the first one that differs only in its nodes, or else appends it.
-fn merge_or_push(sentences: &mut Vec<Sentence>, sentence: Sentence) {
-    for earlier in sentences.iter_mut() {
-        if let Some(merged) = earlier.merged_with(&sentence) {
-            *earlier = merged;
-            return;
-        }
-    }
-    sentences.push(sentence);
+        reason.unwrap_or_else(|| plain_refusal(NodeSet::from_iter([voter])))
+    });
+    merge_by(sentences, Sentence::merged_with)
 }
 
 /// Says that these voters refused, without a reason.
