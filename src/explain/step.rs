@@ -27,7 +27,7 @@ mod idle;
 mod narrator;
 mod order;
 mod rank;
-mod sentence;
+pub(super) mod sentence;
 mod statement;
 
 pub(crate) use context::{StepContext, StepDescriber, has_bug_acted};

@@ -227,7 +227,7 @@ pub(super) fn value<'a>(values: &'a Values, name: &str) -> &'a Datum {
 }
 
 /// The node or the nodes in an argument.
-pub(super) fn nodes(values: &Values, name: &str) -> NodeSet {
+pub(crate) fn nodes(values: &Values, name: &str) -> NodeSet {
     nodes_in(value(values, name))
 }
 
@@ -241,7 +241,7 @@ pub(super) fn nodes_in(value: &Datum) -> NodeSet {
 }
 
 /// Adds an argument, or replaces the one with the same name.
-pub(super) fn set(values: &mut Values, name: &'static str, value: Datum) {
+pub(crate) fn set(values: &mut Values, name: &'static str, value: Datum) {
     values.retain(|(key, _)| *key != name);
     values.push((name, value));
 }

@@ -3,6 +3,7 @@
 //! A catalog entry allows this by printing a node as a list, as in `{{ node | and }} {{ node | is | are }} down`.
 
 use super::WhyAnswer;
+use crate::explain::step::sentence::{nodes, set};
 use crate::i18n::{Language, MessageCatalog};
 use crate::model::{Datum, NodeId, NodeSet, UiText};
 use crate::util::text::merge_by;
@@ -87,7 +88,7 @@ pub(super) fn combine(text: &UiText, other: &UiText) -> Option<UiText> {
         if !is_printed_as_list(text, name) {
             continue;
         }
-        let both: NodeSet = nodes(text, name).iter().chain(nodes(other, name).iter()).collect();
+        let both = nodes(&text.arguments, name).union(nodes(&other.arguments, name));
         let combined = with_nodes(text, name, both);
         if reads_the_same(&combined, &with_nodes(other, name, both)) {
             return Some(combined);
@@ -106,18 +107,9 @@ fn phrase_lists(text: &UiText, name: &str) -> bool {
     matches!(text.argument("kind"), Datum::Nested(phrase) if catalog().lists(&phrase.key, name))
 }
 
-/// The node or the nodes in an argument of a text.
-pub(super) fn nodes(text: &UiText, name: &str) -> NodeSet {
-    match text.argument(name) {
-        Datum::Node(node) => [node].into_iter().collect(),
-        Datum::Nodes(nodes) => nodes,
-        _ => NodeSet::default(),
-    }
-}
-
 /// A copy of a text with other nodes in an argument.
 fn with_nodes(text: &UiText, name: &'static str, nodes: NodeSet) -> UiText {
     let mut text = text.clone();
-    text.arguments.retain(|(argument, _)| *argument != name);
-    text.with(name, nodes)
+    set(&mut text.arguments, name, nodes.into());
+    text
 }

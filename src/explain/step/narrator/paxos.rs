@@ -556,7 +556,7 @@ fn fold_acceptances(statements: &mut Vec<Statement>) {
     for choice in &mut choices {
         let mut acceptors = choice.nodes("names");
         for acceptance in rest.extract_if(.., |statement| is_acceptance_of(statement, choice)) {
-            acceptors = acceptors.iter().chain(acceptance.nodes("node").iter()).collect();
+            acceptors = acceptors.union(acceptance.nodes("node"));
         }
         choice.set("names", acceptors);
     }

@@ -4,6 +4,7 @@
 //! question is one of the protocol's `why-not` questions for which a node is waiting now.
 
 use super::{AnswerPart, Question, QuestionCollector};
+use crate::explain::step::sentence::nodes;
 use crate::explain::why::client::{awaited_event, is_newest_rejected};
 use crate::explain::why::grant::Exchange;
 use crate::explain::why::inquiry::Inquiry;
@@ -144,7 +145,8 @@ impl QuestionCollector<'_> {
             open.cloned().map(|non_event| Question::why_not(non_event, &self.facts.names)).collect(),
         );
 
-        let about_node = questions.iter().find(|question| is_about(question, node));
+        let about_node =
+            questions.iter().find(|question| nodes(&question.text.arguments, "node").contains(node));
         about_node.or(questions.first()).cloned()
     }
 
@@ -160,13 +162,5 @@ impl QuestionCollector<'_> {
         }
         let text = UiText::plain("question.request").with("node", node);
         Some(Question::new(text, AnswerPart::WhyNot(NonEvent::RejectedCommand(request.into()))))
-    }
-}
-
-/// Whether a question is about this node, alone or with others.
-fn is_about(question: &Question, node: NodeId) -> bool {
-    match question.text.argument("node") {
-        Datum::Nodes(nodes) => nodes.contains(node),
-        single => single == node.into(),
     }
 }
