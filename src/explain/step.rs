@@ -468,8 +468,8 @@ fn nodes_where(nodes: NodeSet, test: impl Fn(NodeId) -> bool) -> NodeSet {
 }
 
 /// Whether the step has also applied another rule whose wording makes this rule's redundant.
-fn is_redundant(rule: &Rule, step: &Step) -> bool {
-    rule.redundant_beside.iter().any(|other| step.reasons.iter().any(|reason| reason.rule.name == other.name))
+pub(crate) fn is_redundant(rule: &Rule, step: &Step) -> bool {
+    step.reasons.iter().any(|reason| reason.rule.is_among(rule.redundant_beside))
 }
 
 /// Names the violation, if a step has answered a read with a value that is not linearizable.

@@ -36,7 +36,7 @@ fn reply_noun(message: &dyn AnyEnvelope) -> Option<&'static str> {
     Some(if is_rejection(message) { if_rejects } else { if_agrees })
 }
 
-pub(super) fn is_request(event: &Event) -> bool {
+pub(crate) fn is_request(event: &Event) -> bool {
     matches!(event, Event::Request(..) | Event::Read(..) | Event::Retry(..))
 }
 

@@ -73,7 +73,7 @@ impl CausalHistory<'_> {
         self.attempt_joined_in(asked, fired)
     }
 
-    fn is_step_of(&self, node: NodeId, step_number: u64) -> bool {
+    pub(super) fn is_step_of(&self, node: NodeId, step_number: u64) -> bool {
         self.timeline.summary(step_number).is_some_and(|summary| summary.node == Some(node))
     }
 

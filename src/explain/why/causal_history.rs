@@ -84,13 +84,8 @@ impl<'a> CausalHistory<'a> {
         }
     }
 
-    /// The step number of the current moment.
-    pub fn current_step_number(&self) -> u64 {
-        self.current_step()
-    }
-
     /// The number of the latest step, or 0 at the start.
-    pub(super) fn current_step(&self) -> u64 {
+    pub fn current_step(&self) -> u64 {
         self.timeline.current_step_number()
     }
 
@@ -219,9 +214,7 @@ impl<'a> CausalHistory<'a> {
     /// lease is. The node has forgotten what set the flag before, even if its value is the same.
     fn is_set_by_restart(&mut self, step_number: u64, place: StateLocation) -> bool {
         let StateLocation::Field(node, part) = place else { return false };
-        let is_restart =
-            self.timeline.moment(step_number).is_some_and(|moment| moment.event == Event::Restart(node));
-        if !is_restart || part.field.is_on_disk() {
+        if !self.restarts(step_number, node) || part.field.is_on_disk() {
             return false;
         }
 

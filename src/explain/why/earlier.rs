@@ -58,7 +58,7 @@ impl CausalHistory<'_> {
     }
 
     /// Whether a step restarts this node.
-    fn restarts(&self, step_number: u64, node: NodeId) -> bool {
+    pub(super) fn restarts(&self, step_number: u64, node: NodeId) -> bool {
         self.timeline.moment(step_number).is_some_and(|moment| moment.event == Event::Restart(node))
     }
 
@@ -135,11 +135,11 @@ impl CausalHistory<'_> {
     /// Whether a node applied one of these rules in a step.
     fn followed(&mut self, step_number: u64, node: NodeId, rules: &[&Rule]) -> bool {
         // The summary saves the replay of steps at other nodes.
-        if self.timeline.summary(step_number).is_none_or(|summary| summary.node != Some(node)) {
+        if !self.is_step_of(node, step_number) {
             return false;
         }
         let Some(step) = self.step(step_number) else { return false };
-        step.reasons.iter().any(|reason| rules.iter().any(|rule| rule.name == reason.rule.name))
+        step.reasons.iter().any(|reason| reason.rule.is_among(rules))
     }
 
     /// The first event after which a condition about the whole history holds. Such a condition stays true.

@@ -7,7 +7,7 @@
 //! A *reason* is the record of one rule that a step applied, with its arguments.
 
 use super::lines;
-use crate::explain::step::StepDescription;
+use crate::explain::step::{StepDescription, is_redundant};
 use crate::explain::why::{
     CausalHistory, CausalLink, NonEvent, StateLocation, Subject, WhyAnswer, causal_history,
 };
@@ -39,7 +39,7 @@ impl Session {
 
         let mut past = CausalHistory::new(self.history());
         let subject_words = args.peek_rest();
-        let current_step = past.current_step_number();
+        let current_step = past.current_step();
         let answer = if !subject_words.text.is_empty() {
             let subject = Subject::parse(args, &self.grammar(), &past)?;
             subject.answer(&mut past, &self.facts()).map_err(|error| error.at_column(subject_words.column))?
@@ -239,7 +239,7 @@ fn setter(description: &StepDescription, link: &CausalLink, subject: &[(&str, Da
     step.reasons.iter().rposition(|reason| {
         description.rule_sets_field(reason.rule, part.field)
             && rate_fit(reason, subject).is_on_topic
-            && !is_redundant(reason, step)
+            && !is_redundant(reason.rule, step)
     })
 }
 
@@ -248,16 +248,10 @@ fn setter(description: &StepDescription, link: &CausalLink, subject: &[(&str, Da
 fn best_reason(step: &Step, subject: &[(&str, Datum)], links: Option<&[CausalLink]>) -> Option<usize> {
     let candidates = step.reasons.iter().enumerate();
     let relevant = candidates.filter(|(_, reason)| {
-        causal_history::is_reason_relevant(reason, links) && !is_redundant(reason, step)
+        causal_history::is_reason_relevant(reason, links) && !is_redundant(reason.rule, step)
     });
     let (index, _) = relevant.max_by_key(|(_, reason)| rate_fit(reason, subject))?;
     Some(index)
-}
-
-/// Whether a step also followed another rule whose text already says what this reason would.
-fn is_redundant(reason: &Reason, step: &Step) -> bool {
-    let covering_rules = reason.rule.redundant_beside;
-    step.reasons.iter().any(|other| covering_rules.iter().any(|rule| rule.name == other.rule.name))
 }
 
 /// What sets the message or value of a link apart from others of the same event, such as its slot or its receiver.

@@ -107,7 +107,7 @@ fn ask_all(session: &Session) {
             let answer = read.answer(&mut past, &facts);
             assert!(!answer.sentences.is_empty(), "{written}");
             assert!(
-                answer.evidence_steps.iter().all(|number| *number <= past.current_step_number()),
+                answer.evidence_steps.iter().all(|number| *number <= past.current_step()),
                 "{written} {answer:?}"
             );
         }
@@ -120,7 +120,7 @@ fn ask_all(session: &Session) {
             };
             if let Ok(answer) = subject.answer(&mut past, &facts) {
                 assert!(
-                    answer.evidence_steps.iter().all(|number| *number <= past.current_step_number()),
+                    answer.evidence_steps.iter().all(|number| *number <= past.current_step()),
                     "{text} {answer:?}"
                 );
             }
@@ -131,7 +131,7 @@ fn ask_all(session: &Session) {
 /// Checks that each link of a run leads from the event that sent the message, or was the last to write the value.
 fn links_are_true(session: &Session) {
     let mut past = CausalHistory::new(session.history());
-    for number in 1..=past.current_step_number() {
+    for number in 1..=past.current_step() {
         for link in past.causes(number) {
             assert!(link.cause_step < number && link.effect_step == number, "{link:?}");
             match link.location {
