@@ -25,8 +25,7 @@ impl DeliveryPrediction {
         };
 
         let facts = history.cluster().facts();
-        let link = (flight.message.from(), flight.message.to());
-        let is_slow = facts.slow_links.iter().any(|(slowed, _)| *slowed == link);
+        let is_slow = facts.is_slow(flight.message.from(), flight.message.to());
         let is_waiting = is_slow && !flight.held && flight.due > facts.time;
         DeliveryPrediction { result, delay_ms: is_waiting.then(|| flight.due - facts.time) }
     }

@@ -1,10 +1,10 @@
 //! Runs the twin on its own schedule, whatever is in flight in the main run.
 
+use super::apply;
 use super::clock::TwinClock;
-use super::ties::link_of;
-use super::{Origin, apply};
-use crate::model::{AnyEnvelope, AnyInFlight, Event, Facts};
-use crate::session::phase::in_transit;
+use crate::model::{AnyInFlight, Event};
+use crate::session::ChosenBy;
+use crate::session::phase::{arrival_of, in_transit, is_slowed};
 use crate::sim::history::History;
 use crate::sim::{Refusal, Simulation};
 
@@ -28,7 +28,7 @@ impl FreeScheduler {
     /// Lets all messages arrive without any time passing, except those on slow links.
     pub fn deliver_all(self, twin: &mut History, time: u64) -> Result<(), Refusal> {
         while let Some(arrival) = self.oldest_fast_arrival(twin.cluster()) {
-            apply(twin, &arrival, time, Origin::Schedule)?;
+            apply(twin, &arrival, time, ChosenBy::Scheduler)?;
         }
         Ok(())
     }
@@ -38,9 +38,7 @@ impl FreeScheduler {
             return twin.oldest_message_event();
         }
         let facts = twin.facts();
-        let is_fast = |flight: &&AnyInFlight| {
-            facts.slow_links.iter().all(|(link, _)| *link != link_of(&*flight.message))
-        };
+        let is_fast = |flight: &&AnyInFlight| !is_slowed(flight, &facts);
         in_transit(&facts).find(is_fast).map(|flight| arrival_of(&*flight.message, twin, &facts))
     }
 
@@ -55,16 +53,10 @@ impl FreeScheduler {
             && let Some((event, time)) = self.next_event(twin.cluster())
             && clock.run_ahead_to(time)
         {
-            apply(twin, &event, time, Origin::Schedule)?;
+            apply(twin, &event, time, ChosenBy::Scheduler)?;
         }
         Ok(())
     }
-}
-
-/// The delivery of a message, or its loss.
-pub(super) fn arrival_of(message: &dyn AnyEnvelope, twin: &dyn Simulation, facts: &Facts) -> Event {
-    let arrives = facts.can_deliver(message.from(), message.to()) && !twin.will_lose(message.id());
-    if arrives { Event::Deliver(message.id()) } else { Event::Drop(message.id()) }
 }
 
 /// Whether an event is a timeout that has been held back. Such timers expire together, so followers would campaign before

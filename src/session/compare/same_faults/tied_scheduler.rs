@@ -1,11 +1,12 @@
 //! Runs the twin through the time that one step of the main run has taken, while its [tied](super::ties) messages wait.
 
-use super::free_scheduler::{FreeScheduler, arrival_of, is_overdue};
+use super::apply;
+use super::free_scheduler::{FreeScheduler, is_overdue};
 use super::ties::{Link, TiedMessages, is_own, link_of};
-use super::{Origin, apply};
 use crate::model::{AnyEnvelope, Event, Facts};
 use crate::protocol::classify::is_reply;
-use crate::session::phase::in_transit;
+use crate::session::ChosenBy;
+use crate::session::phase::{arrival_of, in_transit};
 use crate::sim::history::History;
 use crate::sim::{Refusal, Simulation};
 
@@ -42,7 +43,7 @@ impl TiedScheduler<'_> {
                 !event.message().is_some_and(|message| self.ties.contains(message)),
                 "a tied message moves only with its partner"
             );
-            apply(twin, &event, time, Origin::Schedule)?;
+            apply(twin, &event, time, ChosenBy::Scheduler)?;
         }
         Ok(())
     }

@@ -5,10 +5,11 @@
 //! reaches exactly the followers that Raft's Append has reached. Any other message, such as a Decide, is *untied*. It
 //! follows the twin's schedule, but does not overtake a tied one.
 
+use super::apply;
 use super::node_mapping::NodeMapping;
-use super::{Origin, apply};
 use crate::model::{AnyEnvelope, Event, MessageAction, MessageId, NodeId};
 use crate::protocol::classify::{is_rejection, is_reply};
+use crate::session::ChosenBy;
 use crate::sim::history::History;
 use crate::sim::{Refusal, Simulation, Step};
 
@@ -202,7 +203,7 @@ pub(super) fn apply_where(
 
 fn apply_if_possible(event: &Event, twin: &mut History, time: u64) -> Result<(), Refusal> {
     if twin.cluster().check(event).is_ok() {
-        apply(twin, event, time, Origin::Schedule)?;
+        apply(twin, event, time, ChosenBy::Scheduler)?;
     }
     Ok(())
 }
