@@ -22,6 +22,14 @@ pub(crate) fn heals_a_cut(PartitionGroups(groups): &PartitionGroups, facts: &Fac
     groups.iter().any(is_cut_within)
 }
 
+/// The groups of nodes that reach exactly each other, in the order of their first nodes, if the links form such groups.
+pub(super) fn partition_groups(nodes: NodeSet, reached: impl Fn(NodeId) -> NodeSet) -> Option<Vec<NodeSet>> {
+    let forms_groups =
+        nodes.iter().all(|node| reached(node).iter().all(|peer| reached(peer) == reached(node)));
+    let first_nodes = nodes.iter().filter(|node| reached(*node).iter().next() == Some(*node));
+    forms_groups.then(|| first_nodes.map(&reached).collect())
+}
+
 /// The command that cuts all links between some nodes and the others, and leaves the remaining links as they are.
 pub(crate) fn isolation(nodes: NodeSet, facts: &Facts) -> ScriptCommand {
     let all = NodeSet::full(facts.config.nodes);
@@ -30,10 +38,8 @@ pub(crate) fn isolation(nodes: NodeSet, facts: &Facts) -> ScriptCommand {
     let reached = |node: NodeId| side(node).without(facts.cut_links[node.index()]);
 
     // One partition is shorter than a cut for each link. It replaces all cuts, so it must list all groups.
-    let forms_groups = all.iter().all(|node| reached(node).iter().all(|peer| reached(peer) == reached(node)));
-    if forms_groups {
-        let first_nodes = all.iter().filter(|node| reached(*node).iter().next() == Some(*node));
-        return Event::Partition(PartitionGroups(first_nodes.map(reached).collect())).into();
+    if let Some(groups) = partition_groups(all, reached) {
+        return Event::Partition(PartitionGroups(groups)).into();
     }
 
     let links =

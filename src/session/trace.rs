@@ -5,6 +5,7 @@
 //! so one event may need two steps. Steps therefore have their own numbers, and each names its
 //! *moment*, which is the position of its event in the history.
 
+use super::isolate::partition_groups;
 use crate::catalog;
 use crate::model::{
     AdminCommand, AnyEnvelope, Clients, Datum, Event, Link, LinkSelection, NodeFacts, NodeId, NodeSet,
@@ -224,37 +225,18 @@ fn describe_links(cuts: &[NodeSet]) -> (&'static str, Value) {
     if cuts.iter().all(|cut| cut.is_empty()) {
         return ("heal", json!({}));
     }
-    if let Some(groups) = partition_groups(cuts) {
-        return ("partition", json!({"groups": groups}));
+    let nodes = NodeSet::full(cuts.len() as u8);
+    if let Some(groups) = partition_groups(nodes, |node| nodes.without(cuts[node.index()])) {
+        let names: Vec<Vec<&str>> =
+            groups.iter().map(|group| group.iter().map(NodeId::name).collect()).collect();
+        return ("partition", json!({"groups": names}));
     }
 
     let mut links = Vec::new();
-    for (from, cut) in NodeId::all(cuts.len() as u8).zip(cuts) {
+    for (from, cut) in nodes.iter().zip(cuts) {
         links.extend(cut.iter().map(|to| [from.name(), to.name()]));
     }
     ("note", json!({"cuts": links}))
-}
-
-/// The names in each group of nodes that reach exactly each other, if the cuts form such groups.
-fn partition_groups(cuts: &[NodeSet]) -> Option<Vec<Vec<&'static str>>> {
-    let nodes: NodeSet = NodeId::all(cuts.len() as u8).collect();
-    let mut reachable: Vec<NodeSet> = Vec::new();
-    for cut in cuts {
-        reachable.push(nodes.iter().filter(|to| !cut.contains(*to)).collect());
-    }
-
-    let mut groups = Vec::new();
-    for (node, group) in nodes.iter().zip(&reachable) {
-        // In a partition, all members of a group reach the same nodes.
-        if group.iter().any(|member| reachable[member.index()] != *group) {
-            return None;
-        }
-        // Each group is listed once, by its first member.
-        if group.iter().next() == Some(node) {
-            groups.push(group.iter().map(NodeId::name).collect());
-        }
-    }
-    Some(groups)
 }
 
 /// The first line of a trace, which describes the cluster.
