@@ -74,12 +74,11 @@ impl Inquiry<'_, '_> {
     fn explain_undelivered(&mut self, request: &Request) -> WhyAnswer {
         let request_step = request.made_at.step;
         let Some(summary) = self.past.timeline.summary(request_step) else { return WhyAnswer::default() };
-        let is_read = request.read_mode.is_some();
         let sends_to_itself = summary.sent.iter().any(|message| message.to() == request.node);
 
         let mut answer = if !sends_to_itself {
             self.past.explain_step(request_step).unwrap_or_default()
-        } else if is_read {
+        } else if request.is_read() {
             WhyAnswer::default()
         } else {
             WhyAnswer::new(UiText::plain("why.own-copy").with("node", request.node))
@@ -144,8 +143,7 @@ fn about_abandoned(key: &'static str, index: u64, request: &Request) -> UiText {
 /// What has to happen before a pending write is answered: that its entry is committed, its value chosen or learned, its
 /// version acknowledged, or its transaction decided.
 pub(crate) fn awaited_event(request: &Request, facts: &Facts) -> Option<NonEvent> {
-    let is_read = request.read_mode.is_some();
-    if is_read {
+    if request.is_read() {
         return None;
     }
     let node = Datum::from(request.node);

@@ -9,9 +9,7 @@ use crate::catalog;
 use crate::i18n::MessageCatalog;
 use crate::model::overview::{OverviewInput, RoundKind};
 use crate::model::why_not::TrialStart;
-use crate::model::{
-    EpochKind, FactSource, Facts, NodeFacts, NodeId, NodeSet, Profile, RequestStatus, UiText, Voters,
-};
+use crate::model::{EpochKind, FactSource, Facts, NodeFacts, NodeId, NodeSet, Profile, UiText, Voters};
 use crate::sim::Simulation;
 
 /// The health summary on one line, at a time after the last event.
@@ -215,7 +213,7 @@ pub fn describe_idle(facts: &Facts) -> UiText {
     }
 
     let mut requests = facts.clients.newest_first().map(|(_, request)| request);
-    if let Some(request) = requests.find(|request| matches!(request.status, RequestStatus::Pending)) {
+    if let Some(request) = requests.find(|request| request.is_pending()) {
         return UiText::plain("health.waits-answer").with("node", request.node);
     }
     match facts.newest_leader() {

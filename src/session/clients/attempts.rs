@@ -92,9 +92,8 @@ impl AttemptRow {
         self.attempt.node
     }
 
-    /// Only a read has a mode, which names the way to read.
     pub fn is_read(&self) -> bool {
-        self.request.read_mode.is_some()
+        self.request.is_read()
     }
 
     /// The request as it would be if this attempt were its last.

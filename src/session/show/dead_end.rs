@@ -63,8 +63,7 @@ fn describe(report: &SearchReport, now: &Facts, later: Option<&Facts>, catalog: 
 
 /// Whether a request has neither got a reply nor taken effect.
 fn is_unfulfilled(request: &Request, facts: &Facts) -> bool {
-    let has_taken_effect = facts.profile.liveness.was_executed;
-    request.reply().is_none() && !has_taken_effect(request, &facts.safety)
+    request.reply().is_none() && !facts.profile.was_executed(request, &facts.safety)
 }
 
 /// Whether a request is pending now, but no longer after the trial run.
@@ -80,7 +79,7 @@ fn request_line(request: &Request, facts: &Facts, catalog: &MessageCatalog) -> S
         RequestStatus::Refused(_) => "✗",
         RequestStatus::Acknowledged(_) => "✓",
     };
-    let (key, argument_name) = if request.read_mode.is_some() {
+    let (key, argument_name) = if request.is_read() {
         ("clients.line-read", "key")
     } else if labels::describe_configuration(&request.command).is_some() {
         ("clients.line-members", "command")

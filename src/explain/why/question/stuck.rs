@@ -56,15 +56,14 @@ impl QuestionCollector<'_> {
         let mut abandoned = Vec::new();
         let mut is_newer_request_answered = false;
         for (index, request) in self.facts.clients.newest_first().take(MAX_REQUESTS) {
-            let is_read = request.read_mode.is_some();
             match request.status {
                 // The client is still waiting.
                 RequestStatus::Pending => {
-                    let key = if is_read { "why.reader-waits" } else { "why.client-waits" };
+                    let key = if request.is_read() { "why.reader-waits" } else { "why.client-waits" };
                     waiting.push(self.about_request(key, index + 1, request));
                 }
                 // The client will never get an answer.
-                RequestStatus::Unknown if !is_read && !is_newer_request_answered => {
+                RequestStatus::Unknown if !request.is_read() && !is_newer_request_answered => {
                     abandoned.push(self.about_request("why.client-unanswered", index + 1, request));
                 }
                 RequestStatus::Acknowledged(_) => is_newer_request_answered = true,
@@ -76,7 +75,7 @@ impl QuestionCollector<'_> {
 
     /// The question about the request with this number, in the protocol's own wording.
     fn about_request(&self, key: &str, number: u64, request: &Request) -> Question {
-        let argument = if request.read_mode.is_some() { "key" } else { "command" };
+        let argument = if request.is_read() { "key" } else { "command" };
         let text = UiText::plain(format!("{key}-{}", self.facts.profile.name))
             .with("number", number)
             .with("node", request.node)
