@@ -9,7 +9,8 @@
 use super::action::ExplainedAction;
 use super::{CausalHistory, NonEvent, Subject, WhyAnswer, merge};
 use crate::explain::step::StepDescription;
-use crate::model::{Facts, MessageId, NodeId, NodeNames, UiText};
+use crate::explain::step::event::guarantee_name_key;
+use crate::model::{Facts, MessageId, NodeId, UiText};
 use crate::sim::history::History;
 
 mod actions;
@@ -66,11 +67,6 @@ pub struct ScreenContext {
 }
 
 impl Question {
-    /// Asks why something has not happened.
-    fn why_not(non_event: NonEvent, names: &NodeNames) -> Question {
-        Question::new(non_event.question_text(names), AnswerPart::WhyNot(non_event))
-    }
-
     fn new(text: UiText, part: AnswerPart) -> Question {
         Question { text, answer_parts: vec![part] }
     }
@@ -179,9 +175,7 @@ impl<'a> QuestionCollector<'a> {
         others.extend(clients.waiting);
         others.extend(clients.abandoned);
         others.extend(self.about_orphaned_entry());
-        others.extend(
-            self.open.iter().cloned().map(|non_event| Question::why_not(non_event, &self.facts.names)),
-        );
+        others.extend(self.open.iter().map(|non_event| self.why_not(non_event)));
         others.extend(self.about_recent_actions());
         others.extend(self.about_rival_values());
         others.extend(self.about_elections());
@@ -229,14 +223,17 @@ impl<'a> QuestionCollector<'a> {
         questions
     }
 
+    /// Asks why something has not happened.
+    fn why_not(&self, non_event: &NonEvent) -> Question {
+        Question::new(non_event.question_text(&self.facts.names), AnswerPart::WhyNot(non_event.clone()))
+    }
+
     /// A question for each guarantee that is violated, the newest first.
     fn about_violations(&self) -> Vec<Question> {
         let mut questions = Vec::new();
         for violation in self.facts.safety.violations.iter().rev() {
-            let guarantee = violation.guarantee;
-            let text = UiText::plain("question.violation")
-                .with("kind", UiText::plain(format!("guarantee.{guarantee}.name")));
-            questions.push(Question::new(text, AnswerPart::Why(Subject::Violation(guarantee))));
+            let text = UiText::plain("question.violation").with("kind", guarantee_name_key(violation));
+            questions.push(Question::new(text, AnswerPart::Why(Subject::Violation(violation.guarantee))));
         }
         questions
     }

@@ -40,10 +40,7 @@ impl QuestionCollector<'_> {
 
     /// Why a proposer proposed one value and not another.
     pub(super) fn about_other_proposals(&self) -> Vec<Question> {
-        self.open_named("propose")
-            .cloned()
-            .map(|non_event| Question::why_not(non_event, &self.facts.names))
-            .collect()
+        self.open_named("propose").map(|non_event| self.why_not(non_event)).collect()
     }
 
     /// For each accepted value that has a rival or has lost its client: why it is not chosen, and whether it can be.

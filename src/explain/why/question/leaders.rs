@@ -10,7 +10,7 @@ use crate::explain::why::inquiry::Inquiry;
 use crate::explain::why::{CausalHistory, NonEvent, StateLocation, Subject, WhyAnswer, health, trial};
 use crate::model::overview::{OverviewInput, WaitingFor};
 use crate::model::why_not::TrialStart;
-use crate::model::{Activity, AnyEnvelope, Datum, Facts, NodeFacts, NodeId, NodeSet, UiText};
+use crate::model::{Activity, AnyEnvelope, Facts, NodeFacts, NodeId, NodeSet, UiText};
 use crate::protocol::classify::elects_by_ballot;
 use crate::protocol::leaders::timer_reset;
 
@@ -161,17 +161,10 @@ impl QuestionCollector<'_> {
 
         let mut questions = vec![Question::new(UiText::plain("why.who-can-win"), AnswerPart::ElectableNodes)];
         for node in self.facts.nodes.iter().filter(|node| node.status.activity != Activity::Leading) {
-            let arguments = vec![Datum::from(node.id)];
-            questions.extend(
-                NonEvent::named("lead", arguments.clone(), self.facts)
-                    .map(|non_event| Question::why_not(non_event, &self.facts.names)),
-            );
+            let about_node = |name| NonEvent::named(name, vec![node.id.into()], self.facts);
+            questions.extend(about_node("lead").map(|lead| self.why_not(&lead)));
 
-            let Some(mut win) = NonEvent::named("win", arguments, self.facts)
-                .map(|non_event| Question::why_not(non_event, &self.facts.names))
-            else {
-                continue;
-            };
+            let Some(mut win) = about_node("win").map(|win| self.why_not(&win)) else { continue };
             if !can_win(&self.past, node.id) {
                 win.text = UiText::plain("question.cannot-win").with("node", node.id);
             }

@@ -92,10 +92,7 @@ impl QuestionCollector<'_> {
     /// Participants that do not know the outcome of a transaction. The coordinator is covered by its client.
     pub(super) fn about_doubt(&self) -> Vec<Question> {
         let coordinator = self.facts.newest_leader().map(|node| Datum::from(node.id));
-        let questions = self
-            .open_named("outcome")
-            .cloned()
-            .map(|non_event| Question::why_not(non_event, &self.facts.names));
+        let questions = self.open_named("outcome").map(|non_event| self.why_not(non_event));
         questions.filter(|question| Some(question.text.argument("node")) != coordinator).collect()
     }
 
@@ -140,9 +137,7 @@ impl QuestionCollector<'_> {
             &["append", "commit", "decide", "apply"]
         };
         let open = names.iter().flat_map(|word| self.open_named(word));
-        let questions = super::grouped(
-            open.cloned().map(|non_event| Question::why_not(non_event, &self.facts.names)).collect(),
-        );
+        let questions = super::grouped(open.map(|non_event| self.why_not(non_event)).collect());
 
         let about_node =
             questions.iter().find(|question| nodes(&question.text.arguments, "node").contains(node));
