@@ -45,8 +45,8 @@ pub struct Handler {
     /// Rules that its events record without doing anything that a line describes.
     #[serde(rename = "ignores")]
     pub rules_without_line: Vec<String>,
-    /// As [`Line::required_option`], for the whole handler.
-    option: String,
+    /// As [`Line::option`], for the whole handler.
+    pub option: String,
     /// Whether the whole handler belongs to an extension without an option, or to a case that the paper's summary
     /// omits.
     rare: bool,
@@ -75,7 +75,7 @@ pub struct Line {
     /// Whether it depends on the condition above it.
     pub indented: bool,
     /// `NAME` if it applies only when this option is set, or `NAME=VALUE`.
-    option: String,
+    pub option: String,
     /// Whether it belongs to an extension without an option, or to a case that Figure 2 and its like leave out.
     rare: bool,
     /// How injected bugs change it.
@@ -173,22 +173,12 @@ impl Handler {
     pub fn applies_to_config(&self, profile: &Profile, config: &Config) -> bool {
         !self.rare && is_option_set(&self.option, profile, config)
     }
-
-    /// The option that it depends on, or an empty string.
-    pub fn required_option(&self) -> &str {
-        &self.option
-    }
 }
 
 impl Line {
     /// Like [`Handler::applies_to_config`].
     pub fn applies_to_config(&self, profile: &Profile, config: &Config) -> bool {
         !self.rare && is_option_set(&self.option, profile, config)
-    }
-
-    /// The option that it depends on, as `NAME` or `NAME=VALUE`, or an empty string.
-    pub fn required_option(&self) -> &str {
-        &self.option
     }
 
     /// Whether it stands for the rule with this name.
@@ -205,8 +195,7 @@ impl Line {
 /// Whether `NAME=VALUE` holds, or the option `NAME` differs from its default. An empty condition always holds.
 pub(crate) fn is_option_set(condition: &str, profile: &Profile, config: &Config) -> bool {
     let (name, value) = condition.split_once('=').unwrap_or((condition, ""));
-    let options = profile.options;
-    let Some(option) = options.iter().find(|option| option.name == name) else { return true };
+    let Some(option) = profile.options.iter().find(|option| option.name == name) else { return true };
 
     let default = option.default_value;
     if value.is_empty() { !config.option_is(option, default) } else { config.option_is(option, value) }

@@ -81,7 +81,7 @@ impl Pseudocode {
         config: &Config,
     ) {
         for (number, line) in self.handlers[handler].lines.iter().enumerate() {
-            let sent = sent_by(line, step);
+            let sent = step.sent.iter().find(|message| sends(line, message.as_ref()));
             let has_answered = line.answers_client && !step.acknowledged.is_empty();
             if (sent.is_some() || has_answered) && is_option_set(&line.option, profile, config) {
                 let mut values = rule_values(line, step);
@@ -202,27 +202,14 @@ fn rule_values(line: &Line, step: &Step) -> Vec<(&'static str, Datum)> {
     followed.flat_map(|reason| reason.arguments.clone()).collect()
 }
 
-/// The first message of a step that is the one that a line sends.
-fn sent_by<'a>(line: &Line, step: &'a Step) -> Option<&'a dyn AnyEnvelope> {
-    for envelope in &step.sent {
-        let message: &dyn AnyEnvelope = envelope.as_ref();
-        if sends(line, message) {
-            return Some(message);
-        }
-    }
-    None
-}
-
 /// Whether a message is the one that a line sends.
 fn sends(line: &Line, message: &dyn AnyEnvelope) -> bool {
     let kind = message.kind();
-    let script_name = kind.script_name;
-    let outcome_field = kind.outcome_field;
-
     match line.sent_message.strip_suffix(ONLY_IF_POSITIVE) {
         Some(name) => {
-            name == script_name && message.field(outcome_field).is_some_and(|answer| answer.is_truthy())
+            name == kind.script_name
+                && message.field(kind.outcome_field).is_some_and(|answer| answer.is_truthy())
         }
-        None => line.sent_message == script_name,
+        None => line.sent_message == kind.script_name,
     }
 }

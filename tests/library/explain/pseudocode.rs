@@ -28,8 +28,8 @@ fn every_rule_and_every_bug_belongs_to_a_line_and_lines_name_nothing_else() {
         let options = code
             .handlers
             .iter()
-            .map(|it| it.required_option())
-            .chain(code.lines().map(|it| it.1.required_option()));
+            .map(|it| it.option.as_str())
+            .chain(code.lines().map(|it| it.1.option.as_str()));
         for option in options.filter_map(|option| option.split('=').next()).filter(|name| !name.is_empty()) {
             assert!(profile.options.iter().any(|known| known.name == option), "{option}");
         }

@@ -71,7 +71,7 @@ fn handler(index: usize, listing: &CodeListing<'_>, cx: PaneContext<'_>) -> Entr
         text = catalog.fill("algorithm.from", &[("handler", text.into()), ("from", message.from().into())]);
     }
 
-    let right_text = option_hint(handler.required_option(), cx).unwrap_or_else(|| handler.cite.clone());
+    let right_text = option_hint(&handler.option, cx).unwrap_or_else(|| handler.cite.clone());
     let has_injectable_bug = !listing.is_unfolded(index) && listing.has_injectable_bug(index);
     Entry { text, right_text, has_injectable_bug, ..Entry::default() }
 }
@@ -109,7 +109,7 @@ fn paper_line(
     let line = listing.line(id);
     let text = cx.catalog.get(&listing.code.line_key(line)).into();
     let plain = Entry { text, indent_level: depth(line), ..Entry::default() };
-    let missing_option = option_hint(line.required_option(), cx);
+    let missing_option = option_hint(&line.option, cx);
 
     match removal {
         None => Entry {
