@@ -26,7 +26,7 @@ use stopwatch::Stopwatch;
 use synod::catalog::{PROTOCOLS, Setup};
 use synod::i18n::Language;
 use synod::session::Session;
-use synod::session::show::VIEW_NAMES;
+use synod::session::show::view_names;
 use synod::storage::settings::Settings;
 use synod::teaching::lesson::{Page, library};
 use synod::tui::app::lab_host;
@@ -150,7 +150,7 @@ fn time_every_key(name: &str, run: &Session) {
         }
     }
 
-    for view in VIEW_NAMES {
+    for view in view_names() {
         player.open_copy(&format!(":show {view}"), run);
         player.press(&format!(":show {view}\r\x1b"));
     }

@@ -213,10 +213,7 @@ fn describe_event<'a>(event: &Event, script_line: &'a str, after: &dyn Simulatio
 }
 
 fn range_json(span: &Option<TimeRange>) -> Value {
-    match span {
-        Some(TimeRange(low, high)) => json!([low, high]),
-        None => Value::Null,
-    }
+    span.map_or(Value::Null, |TimeRange(low, high)| json!([low, high]))
 }
 
 /// The kind of step for the cut links, with its fields: `heal` if there are none, `partition` if they exactly separate

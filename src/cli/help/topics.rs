@@ -6,7 +6,7 @@ use crate::catalog::{self as protocols, PROTOCOLS, shown_name};
 use crate::cli::usage;
 use crate::i18n::MessageCatalog;
 use crate::model::{Datum, Profile};
-use crate::session::show::{VIEW_NAMES, displayed_view_name, verb_purpose, view_named};
+use crate::session::show::{displayed_view_name, verb_purpose, view_named, view_names};
 use crate::sim::history::MAX_MOMENTS;
 use crate::sim::parse::canonical_verb;
 use crate::sim::script::ALL_FORMS;
@@ -137,7 +137,7 @@ fn script_commands(catalog: &MessageCatalog) -> Vec<HelpItem> {
 /// The views of `show`, and the questions that `show why-not` takes in each protocol.
 fn views(catalog: &MessageCatalog) -> Vec<HelpItem> {
     let mut items = vec![HelpItem::text(catalog.get("topic.show"))];
-    for name in VIEW_NAMES {
+    for name in view_names() {
         let key = format!("complete.show-{name}");
         items.push(HelpItem::row(format!("show {}", displayed_view_name(name)), catalog.get(&key)));
     }

@@ -56,14 +56,9 @@ impl<'a> StepContext<'a> {
         node: NodeId,
         matches: impl Fn(&dyn AnyEnvelope) -> bool,
     ) -> Vec<(MomentId, &'a Moment)> {
-        let mut moments = Vec::new();
-        for (id, moment) in self.past() {
-            if moment.summary.sent.iter().any(|message| message.from() == node && matches(&**message)) {
-                break;
-            }
-            moments.push((id, moment));
-        }
-        moments
+        let is_wanted = |message: &dyn AnyEnvelope| message.from() == node && matches(message);
+        let has_sent = |moment: &Moment| moment.summary.sent.iter().any(|message| is_wanted(&**message));
+        self.past().take_while(|(_, moment)| !has_sent(moment)).collect()
     }
 
     /// The messages that a node has received since it last sent a matching one, up to and including this step.

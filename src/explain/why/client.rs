@@ -199,13 +199,11 @@ impl CausalHistory<'_> {
         request: &Request,
         is_wanted: impl Fn(&Reason) -> bool,
     ) -> Option<(u64, Reason)> {
-        for step_number in request.made_at.step..=self.current_step() {
-            let Some(step) = self.step(step_number) else { continue };
-            if let Some(reason) = step.reasons.iter().find(|reason| is_wanted(reason)) {
-                return Some((step_number, reason.clone()));
-            }
-        }
-        None
+        (request.made_at.step..=self.current_step()).find_map(|step_number| {
+            let step = self.step(step_number)?;
+            let reason = step.reasons.iter().find(|reason| is_wanted(reason))?;
+            Some((step_number, reason.clone()))
+        })
     }
 
     /// If a transaction was aborted because a participant voted no: the reason that this participant gave.

@@ -14,15 +14,11 @@ pub fn newest_sent(
     past: &CausalHistory<'_>,
     is_wanted: impl Fn(&dyn AnyEnvelope) -> bool,
 ) -> Option<(u64, Arc<dyn AnyEnvelope>)> {
-    for step_number in (1..=past.current_step()).rev() {
-        let Some(summary) = past.timeline.summary(step_number) else { continue };
-        for message in summary.sent.iter().rev() {
-            if is_wanted(&**message) {
-                return Some((step_number, Arc::clone(message)));
-            }
-        }
-    }
-    None
+    (1..=past.current_step()).rev().find_map(|step_number| {
+        let sent = &past.timeline.summary(step_number)?.sent;
+        let message = sent.iter().rfind(|message| is_wanted(message.as_ref()))?;
+        Some((step_number, Arc::clone(message)))
+    })
 }
 
 impl CausalHistory<'_> {

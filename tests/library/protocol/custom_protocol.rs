@@ -9,7 +9,7 @@ use synod::model::profile::EpochKind;
 use synod::model::{Activity, Datum, Fact, MessageKind, NodeId, Profile, RoleStatus};
 use synod::protocol::{self, Effects, Input, Protocol};
 use synod::session::Session;
-use synod::session::show::VIEW_NAMES;
+use synod::session::show::view_names;
 use synod::sim::script::LocatedText;
 
 static CALL: MessageKind = MessageKind::new("call");
@@ -83,7 +83,7 @@ fn an_external_protocol_works_in_every_command_and_pane() {
         session.read(line, &mut |_| {}).unwrap();
     }
     for language in [Language::En, Language::Zh] {
-        for pane in VIEW_NAMES {
+        for pane in view_names() {
             let placed = LocatedText { text: pane.into(), column: 1 };
             let shown = session.show(Some(&placed), language.catalog());
             assert!(

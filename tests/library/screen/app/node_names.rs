@@ -12,7 +12,7 @@ use std::path::Path;
 use synod::catalog;
 use synod::checkers::judge::verdict;
 use synod::i18n::Language;
-use synod::session::show::VIEW_NAMES;
+use synod::session::show::view_names;
 use synod::session::trace::trace;
 use synod::storage::settings::Settings;
 use synod::tui::action::{LabCommand, MenuKind, UiCommand};
@@ -140,7 +140,7 @@ fn tour(folder: &Path, letter: char, language: Language, moment: &str) -> Vec<(S
     }
     press_without_frames(&mut app, "esc");
 
-    let views = VIEW_NAMES.iter().filter(|view| **view != "help").map(|view| format!("show {view}"));
+    let views = view_names().filter(|view| *view != "help").map(|view| format!("show {view}"));
     for line in views.chain(TYPED.map(String::from)).thin(8) {
         let mut app = open_trace(folder, letter, language, moment);
         let end = if line.ends_with(' ') { "" } else { "enter" };
