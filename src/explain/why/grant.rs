@@ -35,7 +35,7 @@ impl Exchange<'_> {
 
     /// The sentence that states an outcome of this exchange.
     fn sentence(self, outcome: Outcome) -> UiText {
-        let key = format!("why-not.{}-{}", outcome.key_part(), self.grant.question);
+        let key = format!("why-not.{outcome}-{}", self.grant.question);
         UiText::plain(key).with("node", self.granter).with("from", self.requester)
     }
 
@@ -45,25 +45,17 @@ impl Exchange<'_> {
     }
 }
 
-/// What became of a request.
-#[derive(Clone, Copy)]
+/// What became of a request. It is displayed as its word in catalog keys.
+#[derive(Clone, Copy, strum::Display)]
 enum Outcome {
+    #[strum(serialize = "never")]
     NeverSent,
+    #[strum(serialize = "open")]
     NotArrived,
+    #[strum(serialize = "refused")]
     Refused,
+    #[strum(serialize = "did")]
     Granted,
-}
-
-impl Outcome {
-    /// The word for it in catalog keys.
-    fn key_part(self) -> &'static str {
-        match self {
-            Outcome::NeverSent => "never",
-            Outcome::NotArrived => "open",
-            Outcome::Refused => "refused",
-            Outcome::Granted => "did",
-        }
-    }
 }
 
 impl Inquiry<'_, '_> {

@@ -2,7 +2,7 @@
 
 use super::lines;
 use crate::i18n::MessageCatalog;
-use crate::model::{Diagnostic, Facts, NodeFacts, UiText};
+use crate::model::{Diagnostic, Facts, UiText};
 use crate::protocol::classify;
 use crate::session::Session;
 use crate::sim::parse::{self, CommandWords};
@@ -31,30 +31,19 @@ pub(super) fn timers(facts: &Facts, catalog: &MessageCatalog) -> String {
     let mut armed = Vec::new();
     for node in &facts.nodes {
         for &(timer, due) in &node.timers {
-            armed.push(ArmedTimer { node, name: timer.name, due });
+            armed.push((node, timer, due));
         }
     }
     if armed.is_empty() {
         return lines([catalog.get("show.no-timers").into()]);
     }
 
-    armed.sort_by_key(|timer| (timer.node.paused, timer.due));
-    lines(armed.iter().map(|timer| catalog.format(&timer.describe(facts.time))))
-}
-
-struct ArmedTimer<'a> {
-    node: &'a NodeFacts,
-    name: &'static str,
-    /// The virtual time at which the timer expires.
-    due: u64,
-}
-
-impl ArmedTimer<'_> {
-    fn describe(&self, now: u64) -> UiText {
-        let key = if self.node.paused { "show.timer-paused" } else { "show.timer" };
-        let remaining = self.due.saturating_sub(now);
-        UiText::plain(key).with("node", self.node.id).with("timer", self.name).with("time", remaining)
-    }
+    armed.sort_by_key(|(node, _, due)| (node.paused, *due));
+    lines(armed.into_iter().map(|(node, timer, due)| {
+        let key = if node.paused { "show.timer-paused" } else { "show.timer" };
+        let text = UiText::plain(key).with("node", node.id).with("timer", timer.name);
+        catalog.format(&text.with("time", due.saturating_sub(facts.time)))
+    }))
 }
 
 /// The syntax and purpose of every command, or of one.
