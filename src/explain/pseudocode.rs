@@ -50,7 +50,7 @@ pub struct Handler {
     /// Whether the whole handler belongs to an extension without an option, or to a case that the paper's summary
     /// omits.
     rare: bool,
-    /// The body.
+    /// Its lines, without the first one, which names the event.
     pub lines: Vec<Line>,
 }
 

@@ -15,7 +15,7 @@ const SENDER: &str = "sender";
 /// The inside of a message in flight.
 #[derive(Clone, Debug)]
 pub struct MessageReport {
-    /// The message.
+    /// The inspected message, with its sender and receiver.
     pub message: Arc<dyn AnyEnvelope>,
     /// Its fields, in the paper's order.
     pub fields: Vec<FieldRow>,

@@ -7,7 +7,7 @@ use crate::sim::Simulation;
 /// The inside of a node.
 #[derive(Clone, Debug)]
 pub struct NodeReport {
-    /// The node.
+    /// The inspected node.
     pub node: NodeId,
     /// Whether it is up. If not, its memory is gone, and only the labels of `in_memory` mean anything.
     pub is_up: bool,
@@ -22,9 +22,9 @@ pub struct NodeReport {
 /// A part of a node's state.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Variable {
-    /// Its name.
+    /// The name under which the inspector lists it.
     pub label: UiText,
-    /// Its value.
+    /// What the node has in it.
     pub value: Datum,
 }
 

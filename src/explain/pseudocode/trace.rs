@@ -31,7 +31,7 @@ pub struct StepTrace {
 /// A line that acted.
 #[derive(Clone, Debug)]
 pub struct ExecutedLine {
-    /// Its position.
+    /// Where it is in the pseudocode.
     pub line: LineId,
     /// The values that it worked with, for its note.
     pub values: Vec<(&'static str, Datum)>,

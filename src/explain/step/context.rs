@@ -1,7 +1,7 @@
 //! The context of a step: the cluster after it, and the path that led there.
 //!
 //! A narrator asks a [`StepContext`] for facts that the step does not show. A [`StepDescriber`] replays the steps of a
-//! history and provides the scene of each.
+//! history and provides the context of each.
 //!
 //! A *moment* is the state after a step. [`Moment::summary`] describes that step, including the messages that it sent.
 

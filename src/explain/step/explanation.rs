@@ -53,7 +53,7 @@ pub(crate) struct Explanation {
     /// The number of the first step that is explained.
     #[cfg(feature = "screen")]
     pub first_step: u64,
-    /// The [late reporter](StepDescription::late_promise_sender) of the last step.
+    /// The acceptor whose promise came [too late](StepDescription::late_promise_sender) in the last step.
     #[cfg(feature = "screen")]
     pub late_promise_sender: Option<NodeId>,
     /// The short form of that sentence, for a screen that would cut it off.
@@ -114,7 +114,7 @@ impl Explanation {
         Some((explanation, descriptions))
     }
 
-    /// Explains consecutive steps, the last of which has led to this scene.
+    /// Explains consecutive steps, the last of which has led to this context.
     pub fn of(descriptions: &[StepDescription], context: &StepContext<'_>) -> Explanation {
         let violation = first_violation(descriptions);
         let statements = net_change(descriptions, context);

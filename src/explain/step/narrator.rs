@@ -1,7 +1,7 @@
 //! What the description knows about each protocol: how much its rules matter, and how to word a particular case.
 //!
 //! A rule's usual wording has to be true in every case, so it says little. A narrator replaces it with a more specific
-//! one where the facts allow that: first from the step alone, then from its scene, and finally from the whole phase.
+//! one where the facts allow that: first from the step alone, then from its context, and finally from the whole phase.
 //!
 //! [`StepDescription::action_mut`] returns the [`Statement`] that the node has followed a rule, if it has. Its
 //! arguments, such as `term` or `ballot`, are the values that the node recorded with the rule. [`Statement::set`] adds

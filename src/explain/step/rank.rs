@@ -33,7 +33,7 @@ enum Tier {
 pub(crate) struct Rank {
     tier: Tier,
     pub(super) weight: Weight,
-    effect: Impact,
+    impact: Impact,
 }
 
 impl Impact {
@@ -67,24 +67,24 @@ pub(crate) fn is_refusal(step: &Step) -> bool {
 
 impl Rank {
     pub(super) const LOWEST: Rank =
-        Rank { tier: Tier::Idle, weight: Weight::Ignored, effect: Impact::RedundantAck };
+        Rank { tier: Tier::Idle, weight: Weight::Ignored, impact: Impact::RedundantAck };
 
-    pub fn of(weight: Weight, effect: Impact) -> Rank {
-        let tier = match effect {
+    pub fn of(weight: Weight, impact: Impact) -> Rank {
+        let tier = match impact {
             Impact::RedundantAck if weight < Weight::Change => return Rank::LOWEST,
             _ if weight >= Weight::Success => Tier::Change,
             Impact::Change if weight >= Weight::Change => Tier::Change,
             Impact::None if weight < Weight::Change => Tier::Idle,
             _ => Tier::Remark,
         };
-        Rank { tier, weight, effect }
+        Rank { tier, weight, impact }
     }
 }
 
 impl Statement {
     /// Its rank among the statements of an explanation.
     pub(super) fn rank(&self) -> Rank {
-        let effect = self.occurrences.iter().map(|occurrence| occurrence.impact).max();
-        Rank::of(self.weight, effect.unwrap_or(Impact::None))
+        let impact = self.occurrences.iter().map(|occurrence| occurrence.impact).max();
+        Rank::of(self.weight, impact.unwrap_or(Impact::None))
     }
 }

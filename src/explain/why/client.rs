@@ -150,8 +150,8 @@ pub(crate) fn awaited_event(request: &Request, facts: &Facts) -> Option<NonEvent
 
     if let Some(read_chosen) = chosen_values_reader(facts.profile) {
         // Paxos answers a client with the chosen value, whichever that is.
-        let is_single_decree = facts.profile.liveness.is_single_decree;
-        let waits_to_learn = is_single_decree && read_chosen(&facts.safety).length() > 0;
+        let waits_to_learn =
+            facts.profile.liveness.is_single_decree && read_chosen(&facts.safety).length() > 0;
         if waits_to_learn {
             return NonEvent::named("decide", vec![node], facts);
         }

@@ -44,8 +44,7 @@ impl CausalHistory<'_> {
         let Some(guarantee) = guarantees.iter().find(|guarantee| guarantee.id == violation.guarantee) else {
             return Vec::new();
         };
-        let find_contradicted_events = guarantee.contradicted_events;
-        let events = find_contradicted_events(violation);
+        let events = (guarantee.contradicted_events)(violation);
         events.iter().filter_map(|earlier| self.last_matching_step(earlier, violation.step)).collect()
     }
 

@@ -1,6 +1,6 @@
 //! Finds the faults that are in the way: a node that is down or paused, a cut link, or a lost disk.
 //!
-//! Each answer is [`WhyAnswer`]: a sentence, with the step that caused the fault as its evidence.
+//! Each answer is a [`WhyAnswer`]: a sentence, with the step that caused the fault as its evidence.
 
 use super::inquiry::Inquiry;
 use super::{CausalHistory, StateLocation, WhyAnswer};

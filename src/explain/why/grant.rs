@@ -142,8 +142,7 @@ impl Inquiry<'_, '_> {
         if let Some(stop) = self.explain_stop(node) {
             return stop;
         }
-        let role_field = self.facts.profile.role_field;
-        match role_field {
+        match self.facts.profile.role_field {
             Some(role) => self.explain_place(StateLocation::Field(node, role.whole())),
             None => WhyAnswer::default(),
         }
@@ -152,9 +151,9 @@ impl Inquiry<'_, '_> {
     /// Whether a step granted the request that it handled.
     fn is_granted_in(&self, grant: &GrantKind, step_number: u64) -> bool {
         let Some(summary) = self.past.timeline.summary(step_number) else { return false };
-        let GrantKind { reply_kind, granted_field: outcome_field, .. } = *grant;
+        let GrantKind { reply_kind, granted_field, .. } = *grant;
         summary.sent.iter().any(|reply| {
-            let agrees = outcome_field.is_empty() || reply.field(outcome_field) == Some(Datum::Flag(true));
+            let agrees = granted_field.is_empty() || reply.field(granted_field) == Some(Datum::Flag(true));
             reply.kind().script_name == reply_kind.script_name && agrees
         })
     }

@@ -42,7 +42,7 @@ impl CausalHistory<'_> {
 /// What happened to a message.
 #[derive(Clone, Copy, Debug)]
 pub struct MessageFate {
-    /// The message.
+    /// The number that all copies of the message share.
     pub id: MessageId,
     /// The step number of the event that sent the message.
     pub sent_step: u64,

@@ -37,9 +37,8 @@ impl Named for NonEvent {
             NonEvent::ProtocolQuestion(question, values) => (question, values),
         };
 
-        let parameters = question.parameters;
         f.write_str(question.name)?;
-        for value in values.iter().take(parameters.len()) {
+        for value in values.iter().take(question.parameters.len()) {
             match value {
                 Datum::Nothing => {}
                 Datum::Command(text) => write!(f, " {text}")?,
@@ -64,8 +63,7 @@ impl NonEvent {
         match self {
             NonEvent::ProtocolQuestion(question, values) if !lacks_node(values) => {
                 // The actual value follows the arguments.
-                let parameters = question.parameters;
-                let names = parameters.iter().map(|parameter| parameter.name()).chain(["other"]);
+                let names = question.parameters.iter().map(|parameter| parameter.name()).chain(["other"]);
                 let values = names.zip(values.iter().cloned()).collect();
                 UiText::new(question.text_key(), values)
             }
@@ -101,9 +99,8 @@ impl NonEvent {
             return NonEvent::read_command(whole_line, first, grammar);
         };
 
-        let parameters = question.parameters;
         let mut values = Vec::new();
-        for parameter in parameters {
+        for parameter in question.parameters {
             let remainder = words.peek_rest().text;
             values.push(match parameter {
                 QuestionArgument::Node if may_omit_node(question, remainder) => Datum::Nothing,
@@ -221,8 +218,7 @@ fn lacks_node(values: &[Datum]) -> bool {
 
 /// Whether the rest of a question is complete without its node, as in `lead` and `commit 1`.
 fn may_omit_node(question: &WhyNot, remainder: &str) -> bool {
-    let parameters = question.parameters;
-    match parameters {
+    match question.parameters {
         [QuestionArgument::Node] => remainder.is_empty(),
         [QuestionArgument::Node, QuestionArgument::Index] => parse_number(remainder).is_some(),
         _ => false,

@@ -1,7 +1,7 @@
 //! Checks a protocol's [`Obstacle`]s against the history, and turns those that apply into sentences.
 //!
 //! A protocol sees only the present state, so it answers `why-not` with a list of things that may be in the way, such
-//! as a message that has not arrived. The result is [`WhyAnswer`]: the sentences, and the steps that are their
+//! as a message that has not arrived. The result is a [`WhyAnswer`]: the sentences, and the steps that are their
 //! evidence. A *trial run* continues a copy of the cluster to see what it takes to reach a goal.
 //!
 //! A present obstacle takes the place of an earlier one: if a node is cut off now, it does not matter which of the

@@ -27,7 +27,7 @@ const MAX_OF_ONE_KIND: usize = 2;
 /// A question with a true premise.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Question {
-    /// The wording.
+    /// The question as it is offered.
     pub text: UiText,
     /// The parts of the answer, in order.
     pub answer_parts: Vec<AnswerPart>,

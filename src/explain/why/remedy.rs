@@ -185,9 +185,8 @@ fn last_slow_arrival(facts: &Facts) -> u64 {
 
 /// The protocol's default command for the next client.
 pub(super) fn next_command(facts: &Facts) -> String {
-    let default_command = facts.profile.default_command;
     let request_number = facts.clients.len() as usize + 1;
-    default_command(request_number)
+    (facts.profile.default_command)(request_number)
 }
 
 /// Words the ending of a trial together with the help that it needed.

@@ -1,4 +1,4 @@
-//! Finds where each node stands that a round is [`AwaitedNodes`].
+//! Finds where each of the [`AwaitedNodes`] of a round stands.
 //!
 //! Every such node has exactly one [`Standing`]. No node is singled out as the culprit, because any quorum would do. A
 //! present obstacle takes the place of an earlier one: if a node is cut off now, it does not matter which of the

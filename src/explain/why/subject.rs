@@ -1,7 +1,7 @@
 //! The subjects of *why* questions, their syntax, and the event that answers each.
 //!
 //! For example, `why vote n2` asks about a field, `why m3` about a message, and `why agreement` about a violation. An
-//! answer is [`WhyAnswer`]: its sentences, and the steps that are their evidence. A *moment* is the state after a
+//! answer is a [`WhyAnswer`]: its sentences, and the steps that are their evidence. A *moment* is the state after a
 //! step, with an id that is unique across the branches of the history.
 
 use super::causal_history::{CausalHistory, MessageFate, message_reference, newest_sent};
@@ -31,9 +31,9 @@ pub enum Subject {
     Field(NodeId, FieldPart),
     /// A numeric field of a node having reached at least some value.
     FieldAtLeast {
-        /// The node.
+        /// The node that has the field.
         node: NodeId,
-        /// The field.
+        /// The field, whose value is a number.
         part: FieldPart,
         /// The value that it has reached.
         minimum: u64,
@@ -169,7 +169,7 @@ impl Subject {
             Subject::Field(node, part) => inquiry.explain_part(node, part),
             Subject::FieldAtLeast { node, part, minimum } => inquiry.explain_reached(node, part, minimum),
             Subject::Violation(id) => inquiry.explain_violation(id),
-            Subject::ClientReply { request: number } => inquiry.explain_answer(number),
+            Subject::ClientReply { request } => inquiry.explain_answer(request),
             Subject::ChosenValues => Ok(inquiry.explain_chosen()),
         }
     }

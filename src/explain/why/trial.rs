@@ -154,8 +154,7 @@ fn record_reply(step: &Step, voter: NodeId, protocol: &str, result: &mut Electio
 
 /// Whether a reply grants what was asked, or `None` if the message is no such reply.
 fn is_granted(reply: &dyn AnyEnvelope) -> Option<bool> {
-    let outcome_field = reply.kind().outcome_field;
-    match reply.field(outcome_field) {
+    match reply.field(reply.kind().outcome_field) {
         Some(Datum::Flag(granted)) => Some(granted),
         _ => None,
     }

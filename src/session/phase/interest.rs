@@ -86,10 +86,7 @@ impl<'a> PlayedPhase<'a> {
 
     fn is_more_than_routine(&self, step: &Step) -> bool {
         match (&step.event, step.message.as_deref()) {
-            (Event::Timeout(_, timer, _), _) => {
-                let is_heartbeat = timer.is_heartbeat;
-                !is_heartbeat && !step.sent.is_empty()
-            }
+            (Event::Timeout(_, timer, _), _) => !timer.is_heartbeat && !step.sent.is_empty(),
             (Event::Deliver(_), Some(message)) => has_effect(step) && self.matters_to_round(message),
             // Even the loss of a heartbeat shows what a lossy network does.
             (Event::Drop(_), _) if step.drop_cause == Some(DropCause::LossyNetwork) => true,

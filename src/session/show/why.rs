@@ -72,8 +72,7 @@ struct Explainer<'a> {
 impl Explainer<'_> {
     /// The sentences of an answer, its events, and the causes of the first of them.
     fn answer(&mut self, answer: &WhyAnswer) -> String {
-        let sentences = &answer.sentences;
-        let mut output: Vec<String> = sentences.iter().map(|text| self.catalog.format(text)).collect();
+        let mut output: Vec<String> = answer.sentences.iter().map(|text| self.catalog.format(text)).collect();
         output.retain(|sentence| !sentence.is_empty());
 
         // Step 0 is the initial state, which has no event.

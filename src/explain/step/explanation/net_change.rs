@@ -18,7 +18,7 @@ use crate::sim::history::timeline::Timeline;
 use crate::util::text::merge_by;
 use std::collections::BTreeSet;
 
-/// The net change of consecutive steps, the last of which has led to this scene.
+/// The net change of consecutive steps, the last of which has led to this context.
 pub(super) fn net_change(descriptions: &[StepDescription], context: &StepContext<'_>) -> Vec<Statement> {
     let narrator = Narrator::of(context.cluster_after.profile());
     let relevant = without_lost_heartbeat_replies(descriptions, context);

@@ -520,8 +520,7 @@ fn explain_hopeless_count(statements: &mut [Statement], context: &StepContext<'_
     let Datum::Ballot(ballot) = *count.argument("ballot") else { return };
     let facts = context.cluster_after.facts_without_messages();
 
-    let is_single_decree = facts.profile.liveness.is_single_decree;
-    let voters = if is_single_decree {
+    let voters = if facts.profile.liveness.is_single_decree {
         paxos_record(&facts.safety).acceptors_of(ballot)
     } else {
         records_by_slot(&facts.safety)

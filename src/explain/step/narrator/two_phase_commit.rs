@@ -27,15 +27,15 @@ pub(super) static NARRATOR: Narrator = Narrator {
     ..Narrator::PLAIN
 };
 
-fn refine(account: &mut StepDescription) {
-    refine_repeated_no(account);
-    refine_restart(account);
+fn refine(description: &mut StepDescription) {
+    refine_repeated_no(description);
+    refine_restart(description);
 }
 
 /// A repeated request is said to be ignored, except that a participant repeats its No.
-fn refine_repeated_no(account: &mut StepDescription) {
-    let says_no = account.step.sent.iter().any(|message| is_rejection(&**message));
-    if says_no && let Some(repeated) = account.action_mut(&ONCE) {
+fn refine_repeated_no(description: &mut StepDescription) {
+    let says_no = description.step.sent.iter().any(|message| is_rejection(&**message));
+    if says_no && let Some(repeated) = description.action_mut(&ONCE) {
         repeated
             .set_outcome("rule.two-phase-commit.once.repeats-no")
             .set_cause("rule.two-phase-commit.once.seen");
@@ -43,18 +43,18 @@ fn refine_repeated_no(account: &mut StepDescription) {
 }
 
 /// Explains a restart by what the node finds on its disk: a decision, or a transaction that it has prepared.
-fn refine_restart(account: &mut StepDescription) {
-    let decision = account.step.before_and_after.as_ref().map(|(_, after)| after.read(DECISION.whole()));
+fn refine_restart(description: &mut StepDescription) {
+    let decision = description.step.before_and_after.as_ref().map(|(_, after)| after.read(DECISION.whole()));
     if decision.is_some_and(|decision| decision.is_truthy())
-        && let Some(restart) = account.action_mut(&RESTART)
+        && let Some(restart) = description.action_mut(&RESTART)
     {
         restart.set_cause("rule.two-phase-commit.restart.committed");
     }
 
-    let Some((_, after)) = StepDescription::states::<TwoPhaseCommit>(&account.step) else { return };
+    let Some((_, after)) = StepDescription::states::<TwoPhaseCommit>(&description.step) else { return };
     let prepared = after.transaction_in_doubt();
     let is_participant = !after.is_coordinator();
-    let Some(restart) = account.action_mut(&RESTART) else { return };
+    let Some(restart) = description.action_mut(&RESTART) else { return };
     if let Some(transaction) = prepared {
         restart.set("transaction", transaction).set_cause("rule.two-phase-commit.restart.in-doubt");
     } else if is_participant {
@@ -62,16 +62,16 @@ fn refine_restart(account: &mut StepDescription) {
     }
 }
 
-fn add_context(account: &mut StepDescription, context: &StepContext<'_>) {
-    explain_yes_vote(account, context);
-    explain_undecided_transactions(account, context);
-    explain_unpersisted_commit(account, context);
-    explain_repeated_inquiry(account, context);
+fn add_context(description: &mut StepDescription, context: &StepContext<'_>) {
+    explain_yes_vote(description, context);
+    explain_undecided_transactions(description, context);
+    explain_unpersisted_commit(description, context);
+    explain_repeated_inquiry(description, context);
 }
 
 /// Says so if the coordinator has lost a commit in its crash.
-fn explain_unpersisted_commit(account: &mut StepDescription, context: &StepContext<'_>) {
-    let Some(restart) = account.action_mut(&RESTART) else { return };
+fn explain_unpersisted_commit(description: &mut StepDescription, context: &StepContext<'_>) {
+    let Some(restart) = description.action_mut(&RESTART) else { return };
     if context.has_bug(&TELL_BEFORE_WRITE) != Some(true) {
         return;
     }
@@ -84,8 +84,8 @@ fn explain_unpersisted_commit(account: &mut StepDescription, context: &StepConte
 }
 
 /// Says so if a participant has asked for this outcome before.
-fn explain_repeated_inquiry(account: &mut StepDescription, context: &StepContext<'_>) {
-    let Some(inquiry) = account.action_mut(&IN_DOUBT) else { return };
+fn explain_repeated_inquiry(description: &mut StepDescription, context: &StepContext<'_>) {
+    let Some(inquiry) = description.action_mut(&IN_DOUBT) else { return };
     let last_about_it = context.sent_earlier().find(|message| {
         message.from() == inquiry.node()
             && message.field("transaction").as_ref() == Some(inquiry.argument("transaction"))
@@ -97,8 +97,8 @@ fn explain_repeated_inquiry(account: &mut StepDescription, context: &StepContext
 }
 
 /// Says whether a yes vote survives a crash, unless the injected bugs are secret.
-fn explain_yes_vote(account: &mut StepDescription, context: &StepContext<'_>) {
-    if let Some(vote) = account.action_mut(&YES)
+fn explain_yes_vote(description: &mut StepDescription, context: &StepContext<'_>) {
+    if let Some(vote) = description.action_mut(&YES)
         && let Some(forgets) = context.has_bug(&FORGET_YES)
     {
         if forgets {
@@ -112,8 +112,8 @@ fn explain_yes_vote(account: &mut StepDescription, context: &StepContext<'_>) {
 
 /// Says that a restarted coordinator will never commit the transaction that was open at its crash, nor any other of which
 /// it has recorded only the beginning.
-fn explain_undecided_transactions(account: &mut StepDescription, context: &StepContext<'_>) {
-    let Some(restart) = account.action_mut(&RESTART) else { return };
+fn explain_undecided_transactions(description: &mut StepDescription, context: &StepContext<'_>) {
+    let Some(restart) = description.action_mut(&RESTART) else { return };
     let newest = context
         .before_crash(restart.node())
         .and_then(|node| node.state_as::<TwoPhaseCommit>().newest_open_transaction());

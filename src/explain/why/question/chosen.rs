@@ -21,8 +21,7 @@ impl QuestionCollector<'_> {
         }
 
         let choosing_event = AnswerPart::Why(Subject::ChosenValues);
-        let is_single_decree = facts.profile.liveness.is_single_decree;
-        if !is_single_decree {
+        if !facts.profile.liveness.is_single_decree {
             return Some(Question::new(UiText::plain("question.chosen-slots"), choosing_event));
         }
 
@@ -88,8 +87,7 @@ impl QuestionCollector<'_> {
             return None;
         }
 
-        let history = self.past.history;
-        let outlook = ExactOutlook::of(history.cluster(), []).ok()?;
+        let outlook = ExactOutlook::of(self.past.cluster(), []).ok()?;
         let possible = outlook.verdicts.into_iter().filter_map(|finding| match finding {
             ItemVerdict::Value(found) if found.status == ValueStatus::Possible => found.value.flatten(),
             _ => None,
@@ -101,8 +99,7 @@ impl QuestionCollector<'_> {
     /// Whether a value can still be chosen. The [`ExactOutlook`] derives that from the state of the acceptors, without a
     /// search, but it does not apply to every run.
     fn about_chances(&self, value: &Command) -> Option<Question> {
-        let history = self.past.history;
-        let outlook = ExactOutlook::of(history.cluster(), []).ok()?;
+        let outlook = ExactOutlook::of(self.past.cluster(), []).ok()?;
         let grounds = outlook.verdicts.iter().find_map(|finding| match finding {
             ItemVerdict::Value(found) if found.value == Some(Some(value.clone())) => Some(&found.reason),
             _ => None,

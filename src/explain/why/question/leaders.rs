@@ -94,8 +94,7 @@ impl QuestionCollector<'_> {
         let Some(newest) = newest else { return Vec::new() };
 
         // A proposer of single-decree Paxos is no leader.
-        let is_single_decree = newest.profile.liveness.is_single_decree;
-        if is_single_decree {
+        if newest.profile.liveness.is_single_decree {
             return Vec::new();
         }
 
