@@ -123,7 +123,7 @@ fn leave(state: &mut State) {
 /// Stores whether the timeline and the map are shown, and reports settings that cannot be written.
 fn remember_views(state: &mut State) {
     let Some(lab) = state.screens.lab_mut() else { return };
-    state.settings.remember_views(lab.panes.has_timeline(), lab.panes.has_map());
+    state.settings.remember_views(lab.panes.has_timeline, lab.panes.has_map);
     if let Some(warning) = state.settings.take_warning() {
         lab.notice = Some(Notice::Info(warning));
     }

@@ -160,7 +160,8 @@ impl Screens {
         let is_typing_command =
             matches!(self.overlay(), Some(Overlay::Prompt(prompt)) if prompt.is_command());
         if let Some(lab) = self.lab_mut() {
-            lab.panes.set_covered(is_covered, is_typing_command);
+            lab.panes.is_covered_by_overlay = is_covered;
+            lab.panes.is_typing_command = is_typing_command;
         }
     }
 

@@ -38,8 +38,8 @@ impl Lab {
 
         if self.run.compared_run().is_some() {
             self.search = None;
-            self.panes.show_sequence(false);
-            self.panes.show_inspector(false);
+            self.panes.has_sequence = false;
+            self.panes.has_inspector = false;
             self.focus(Pane::InFlight);
         }
     }
@@ -58,8 +58,8 @@ impl Lab {
             && self.search.is_none()
             && self.panes.side_pane().is_none()
             && matches!(self.panes.focus(), Pane::InFlight | Pane::Timeline)
-            && !self.panes.has_sequence()
-            && !self.panes.has_inspector()
+            && !self.panes.has_sequence
+            && !self.panes.has_inspector
     }
 
     /// Whether the titles of the two runs say who leads.

@@ -93,9 +93,8 @@ impl Lab {
     /// The demo, unless the user has asked for something that its picture leaves out, such as a message in flight.
     pub(super) fn pictured_demo(&self) -> Option<&BugDemo> {
         let panes = &self.panes;
-        let has_other_view = panes.has_map() || panes.has_sequence() || panes.has_timeline();
-        let needs_messages =
-            self.selection.event.is_some() || panes.has_inspector() || panes.is_typing_command();
+        let has_other_view = panes.has_map || panes.has_sequence || panes.has_timeline;
+        let needs_messages = self.selection.event.is_some() || panes.has_inspector || panes.is_typing_command;
         self.run.bug_demo().filter(|_| !has_other_view && !needs_messages && !self.has_open_pane())
     }
 }

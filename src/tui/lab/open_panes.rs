@@ -17,14 +17,14 @@ impl Lab {
     }
 
     pub(super) fn toggle_printed_view(&mut self, name: &'static str) {
-        let is_open = self.panes.side_pane() == Some(Pane::Printed) && self.panes.printed_view() == name;
-        self.panes.set_printed(name);
+        let is_open = self.panes.side_pane() == Some(Pane::Printed) && self.panes.printed_view == name;
+        self.panes.printed_view = name;
         self.focus(if is_open { Pane::InFlight } else { Pane::Printed });
     }
 
     pub(super) fn toggle_map(&mut self) {
-        self.panes.show_map(!self.panes.has_map());
-        self.panes.show_sequence(false);
+        self.panes.has_map = !self.panes.has_map;
+        self.panes.has_sequence = false;
         self.focus(Pane::InFlight);
     }
 
@@ -36,11 +36,11 @@ impl Lab {
             return ClosedByEsc::Other;
         }
 
-        let had_timeline = self.panes.has_timeline();
+        let had_timeline = self.panes.has_timeline;
         let closed_something = self.close_innermost();
         if !closed_something && !had_error {
             ClosedByEsc::Lab
-        } else if had_timeline && !self.panes.has_timeline() {
+        } else if had_timeline && !self.panes.has_timeline {
             ClosedByEsc::Timeline
         } else {
             ClosedByEsc::Other
@@ -61,9 +61,9 @@ impl Lab {
             return !self.run.mode.is_opened_for_one_run();
         } else if self.has_open_pane() {
             self.close_pane();
-        } else if self.panes.has_inspector() {
-            self.panes.show_inspector(false);
-        } else if self.panes.has_timeline() {
+        } else if self.panes.has_inspector {
+            self.panes.has_inspector = false;
+        } else if self.panes.has_timeline {
             self.toggle_timeline();
         } else {
             return false;
@@ -79,8 +79,8 @@ impl Lab {
         {
             let request = self.explanation.return_to(earlier, self.selected_step());
             self.carry_out(request);
-        } else if self.panes.is_zoomed() {
-            self.panes.toggle_zoom();
+        } else if self.panes.is_zoomed {
+            self.panes.is_zoomed = false;
         } else {
             self.focus(Pane::InFlight);
         }
@@ -90,19 +90,19 @@ impl Lab {
     pub fn is_anything_open(&self) -> bool {
         self.has_open_pane()
             || self.playback.playing
-            || self.panes.has_sequence()
-            || self.panes.has_inspector()
-            || self.panes.has_timeline()
+            || self.panes.has_sequence
+            || self.panes.has_inspector
+            || self.panes.has_timeline
     }
 
     /// Whether the timeline is what `esc` would close.
     pub(crate) fn esc_closes_timeline(&self) -> bool {
         let has_other_use = self.has_open_pane()
             || self.playback.playing
-            || self.panes.has_sequence()
-            || self.panes.has_inspector()
-            || self.panes.is_covered_by_overlay();
-        self.panes.has_timeline() && !has_other_use
+            || self.panes.has_sequence
+            || self.panes.has_inspector
+            || self.panes.is_covered_by_overlay;
+        self.panes.has_timeline && !has_other_use
     }
 
     /// Whether a search, a side pane or a comparison is open, or the focus has left the list of pending events.
@@ -115,8 +115,8 @@ impl Lab {
 
     /// Opens or closes the inspector. If another pane has taken its place, that closes instead.
     fn toggle_inspector(&mut self) {
-        self.panes.show_inspector(!self.panes.is_inspecting());
-        self.panes.show_sequence(false);
+        self.panes.has_inspector = !self.panes.is_inspecting();
+        self.panes.has_sequence = false;
         self.sequence.clear_selection();
         self.focus(Pane::InFlight);
 
@@ -127,7 +127,7 @@ impl Lab {
 
         // If a timer is next, the mark moves to the message that is inspected.
         let inspected = self.selection.inspected_target(&self.run);
-        if self.panes.has_inspector()
+        if self.panes.has_inspector
             && matches!(inspected, Target::Message(_))
             && self.selection.selected_or_next_event(&self.run) != Some(inspected)
         {
@@ -138,7 +138,7 @@ impl Lab {
     /// Switches between the sequence diagram and the map. If a pane covers the diagram, that closes instead.
     pub fn toggle_sequence(&mut self) {
         let is_covered = self.panes.side_pane().is_some() || self.panes.focus() == Pane::Explanation;
-        self.panes.show_sequence(!self.panes.has_sequence() || is_covered);
+        self.panes.has_sequence = !self.panes.has_sequence || is_covered;
         self.sequence.clear_selection();
         self.focus(Pane::InFlight);
         self.update_sequence(None);
@@ -146,26 +146,26 @@ impl Lab {
 
     /// Whether the diagram is open, and no pane has taken the focus from it.
     fn is_sequence_focused(&self) -> bool {
-        self.panes.has_sequence() && self.panes.focus() == Pane::InFlight && self.panes.side_pane().is_none()
+        self.panes.has_sequence && self.panes.focus() == Pane::InFlight && self.panes.side_pane().is_none()
     }
 
     /// Clears the selected row, or closes the diagram if there is none.
     fn close_sequence(&mut self) {
         if self.selected_step().is_none() {
-            self.panes.show_sequence(false);
+            self.panes.has_sequence = false;
         }
         self.sequence.clear_selection();
     }
 
     pub fn toggle_timeline(&mut self) {
-        self.panes.show_timeline(!self.panes.has_timeline());
+        self.panes.has_timeline = !self.panes.has_timeline;
         if self.panes.focus() == Pane::Timeline {
             self.focus(Pane::InFlight);
         }
     }
 
     pub(crate) fn show_script_to_given_state(&mut self) {
-        self.panes.set_printed(GIVEN_RUN_NAME);
+        self.panes.printed_view = GIVEN_RUN_NAME;
         self.text_panes.printed = Scroll::TOP;
         self.focus(Pane::Printed);
     }
@@ -173,12 +173,12 @@ impl Lab {
     /// Opens the past leaders, if there are any, before the timeline opens, and closes them before it closes.
     pub(crate) fn toggle_history_pages(&mut self) {
         let has_had_leader = self.run.facts().clients.availability.leaderships().next().is_some();
-        if self.panes.has_timeline() {
+        if self.panes.has_timeline {
             if self.panes.side_pane() == Some(Pane::Printed) {
                 self.focus(Pane::InFlight);
             }
         } else if let Some(name) = pages::history_pages(&self.run).next().filter(|_| has_had_leader) {
-            self.panes.set_printed(name);
+            self.panes.printed_view = name;
             self.focus(Pane::Printed);
         }
     }

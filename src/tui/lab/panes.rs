@@ -121,21 +121,21 @@ pub struct Panes {
     /// The pane that is open over the right column.
     side_pane: Option<Pane>,
     /// Whether the side pane also covers the map.
-    zoomed: bool,
+    pub is_zoomed: bool,
     /// The name of the view in `Pane::Printed`.
-    printed_view: &'static str,
+    pub printed_view: &'static str,
     /// Whether the sequence diagram replaces the picture.
-    sequence: bool,
+    pub has_sequence: bool,
     /// Whether the user has opened the inspector.
-    inspector: bool,
+    pub has_inspector: bool,
     /// Whether a ring replaces the lanes.
-    map: bool,
+    pub has_map: bool,
     /// Whether the timeline is open.
-    timeline: bool,
+    pub has_timeline: bool,
     /// Whether a menu, a prompt or the help is open over the lab, and takes its keys.
-    is_covered_by_overlay: bool,
+    pub is_covered_by_overlay: bool,
     /// Whether that is the prompt for a command, which may need the numbers of messages.
-    is_typing_command: bool,
+    pub is_typing_command: bool,
 }
 
 impl Panes {
@@ -148,7 +148,7 @@ impl Panes {
         self.focus = pane;
         match pane {
             Pane::InFlight | Pane::Explanation => self.side_pane = None,
-            Pane::Timeline => self.timeline = true,
+            Pane::Timeline => self.has_timeline = true,
             Pane::Nodes | Pane::Inspector => {}
             side_pane => self.side_pane = Some(side_pane),
         }
@@ -156,67 +156,6 @@ impl Panes {
 
     pub fn side_pane(&self) -> Option<Pane> {
         self.side_pane
-    }
-
-    pub fn is_zoomed(&self) -> bool {
-        self.zoomed
-    }
-
-    pub(super) fn toggle_zoom(&mut self) {
-        self.zoomed = !self.zoomed;
-    }
-
-    pub fn printed_view(&self) -> &'static str {
-        self.printed_view
-    }
-
-    pub(super) fn set_printed(&mut self, name: &'static str) {
-        self.printed_view = name;
-    }
-
-    pub fn has_sequence(&self) -> bool {
-        self.sequence
-    }
-
-    pub(super) fn show_sequence(&mut self, is_shown: bool) {
-        self.sequence = is_shown;
-    }
-
-    pub fn has_inspector(&self) -> bool {
-        self.inspector
-    }
-
-    pub fn show_inspector(&mut self, is_shown: bool) {
-        self.inspector = is_shown;
-    }
-
-    pub fn has_map(&self) -> bool {
-        self.map
-    }
-
-    pub fn show_map(&mut self, is_shown: bool) {
-        self.map = is_shown;
-    }
-
-    pub fn has_timeline(&self) -> bool {
-        self.timeline
-    }
-
-    pub fn show_timeline(&mut self, is_shown: bool) {
-        self.timeline = is_shown;
-    }
-
-    pub fn is_covered_by_overlay(&self) -> bool {
-        self.is_covered_by_overlay
-    }
-
-    pub fn is_typing_command(&self) -> bool {
-        self.is_typing_command
-    }
-
-    pub(crate) fn set_covered(&mut self, is_covered: bool, is_typing_command: bool) {
-        self.is_covered_by_overlay = is_covered;
-        self.is_typing_command = is_typing_command;
     }
 
     /// The catalog key of the side pane's title.
@@ -231,13 +170,13 @@ impl Panes {
     pub fn open_panes(&self) -> Vec<Pane> {
         let mut panes = match self.side_pane {
             Some(side) => vec![side],
-            None if self.inspector && !self.sequence => {
+            None if self.has_inspector && !self.has_sequence => {
                 vec![Pane::InFlight, Pane::Inspector, Pane::Explanation]
             }
             None => vec![Pane::InFlight, Pane::Explanation],
         };
         panes.push(Pane::Nodes);
-        if self.timeline {
+        if self.has_timeline {
             panes.push(Pane::Timeline);
         }
         panes
@@ -245,9 +184,9 @@ impl Panes {
 
     /// Whether the user has opened the inspector, and no other pane has taken its place.
     pub(crate) fn is_inspecting(&self) -> bool {
-        self.has_inspector()
+        self.has_inspector
             && self.side_pane().is_none()
             && self.focus() != Pane::Explanation
-            && !self.has_sequence()
+            && !self.has_sequence
     }
 }

@@ -121,7 +121,7 @@ pub fn app(session: Session, language: Language) -> App {
     let mut state = State { size: WIDE, ..new_state(language, Settings::default()) };
     lab_host::open_session(&mut state, session, None);
     // With the timeline open. `picture/lab_layout.rs` tests how the lab opens.
-    state.screens.lab_mut().unwrap().panes.show_timeline(true);
+    state.screens.lab_mut().unwrap().panes.has_timeline = true;
     let mut app = App(state);
     render(&mut app);
     app

@@ -117,7 +117,7 @@ pub fn resume(state: &mut State) {
 /// Shows the timeline and the map if they were shown last time.
 pub(super) fn restore_views(state: &mut State) {
     if let Some(lab) = state.screens.lab_mut() {
-        lab.panes.show_timeline(state.settings.shows_timeline());
-        lab.panes.show_map(state.settings.shows_map());
+        lab.panes.has_timeline = state.settings.shows_timeline();
+        lab.panes.has_map = state.settings.shows_map();
     }
 }

@@ -91,7 +91,7 @@ impl Heights {
         let heights = Heights {
             tracker: free.take(1),
             explanation: free.take(1),
-            timeline: free.take(u16::from(panes.has_timeline())),
+            timeline: free.take(u16::from(panes.has_timeline)),
             // A row of cards and one message.
             cluster: free.take(frame + 2),
             table: free.take(if table.minimum > 0 { frame + table.minimum } else { 0 }),
@@ -106,8 +106,8 @@ impl Heights {
         if let Some(demo) = needs.bug_demo {
             return Heights::of_demo(demo, screen, columns, needs);
         }
-        if panes.has_map()
-            && !panes.has_sequence()
+        if panes.has_map
+            && !panes.has_sequence
             && let Some(rows) = Heights::with_ring(screen, columns, needs, panes)
         {
             return rows;
@@ -207,7 +207,7 @@ impl Heights {
         // A row that holds the cards in place comes from the timeline rather than from the messages.
         let below_tracker = below_tracker.map(|rows| free.take(rows));
         let lacking = needs.lane_rows.saturating_sub(messages).min(below_tracker.unwrap_or(0));
-        messages += free.take(if panes.has_timeline() { lacking } else { 0 });
+        messages += free.take(if panes.has_timeline { lacking } else { 0 });
         let keeps_third_row = needs.has_caption || screen.height >= TALL_SCREEN;
         let borrows_third_row = needs.has_crowded_explanation && !keeps_third_row;
         rows.explanation += free.take(u16::from(keeps_third_row || borrows_third_row));
@@ -232,10 +232,7 @@ impl Heights {
         if needs.has_long_notice && above_words > 0 {
             rows.table -= 1;
             rows.hint += 1;
-        } else if needs.has_long_notice
-            && messages > MIN_LANE_ROWS
-            && !panes.has_map()
-            && !panes.has_inspector()
+        } else if needs.has_long_notice && messages > MIN_LANE_ROWS && !panes.has_map && !panes.has_inspector
         {
             messages -= 1;
             rows.hint += 1;

@@ -18,7 +18,7 @@ pub(crate) fn move_selection(
 ) -> Option<PaneRequest> {
     // From a node, the inspector first returns to the message that is marked.
     let was_on_node = selection.node_selected_at.take().is_some();
-    let by = if was_on_node && panes.has_inspector() { 0 } else { by };
+    let by = if was_on_node && panes.has_inspector { 0 } else { by };
 
     // A duplicated message is listed twice, and the selection could never pass its second copy.
     let mut listed = BTreeSet::new();

@@ -9,7 +9,7 @@ pub(crate) const GIVEN_RUN_NAME: &str = "given";
 
 /// Whether the pane with the script is open.
 pub(crate) fn is_open(panes: &Panes) -> bool {
-    panes.side_pane() == Some(Pane::Printed) && panes.printed_view() == GIVEN_RUN_NAME
+    panes.side_pane() == Some(Pane::Printed) && panes.printed_view == GIVEN_RUN_NAME
 }
 
 /// The comments of the script, which explain it, and then the whole script.

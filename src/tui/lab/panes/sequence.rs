@@ -45,7 +45,7 @@ impl SequencePane {
     pub fn selected_step(&self, run: &LabRun, selection: &Selection, panes: &Panes) -> Option<MomentId> {
         let SelectedStep { step, made_at } = self.selected?;
         let is_current = made_at == run.session().history().cursor() && selection.event.is_none();
-        if panes.has_sequence() && is_current { Some(step) } else { None }
+        if panes.has_sequence && is_current { Some(step) } else { None }
     }
 
     pub(crate) fn clear_selection(&mut self) {

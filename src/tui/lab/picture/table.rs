@@ -38,18 +38,10 @@ const ON_CARDS: [&str; 9] =
 #[derive(Debug, Default)]
 pub struct TablePane {
     /// The index of the selected column heading. The last one is that of the logs.
-    selected_heading: usize,
+    pub selected_heading: usize,
 }
 
 impl TablePane {
-    pub fn selected_heading(&self) -> usize {
-        self.selected_heading
-    }
-
-    pub(crate) fn select_heading(&mut self, index: usize) {
-        self.selected_heading = index;
-    }
-
     /// Moves through the headings. At that of the logs, the logs scroll.
     pub(crate) fn move_selection(
         &mut self,

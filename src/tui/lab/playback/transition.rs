@@ -53,7 +53,7 @@ struct TimedStep {
 impl Lab {
     /// A copy of what is shown now, unless a pane takes the attention or the run is playing.
     pub(crate) fn view_before_key(&self) -> Option<EarlierView> {
-        if self.playback.playing || self.has_open_pane() || self.panes.has_sequence() {
+        if self.playback.playing || self.has_open_pane() || self.panes.has_sequence {
             return None;
         }
         Some(EarlierView {

@@ -39,7 +39,7 @@ impl Observed {
             told: lab.explanation.explained().moment,
             down: lab.run.facts().down().len(),
             branches: history.branches().len(),
-            sequence: lab.panes.has_sequence(),
+            sequence: lab.panes.has_sequence,
         }
     }
 }
@@ -100,7 +100,7 @@ fn did(name: &str, before: &Observed, app: &App) -> bool {
         "slower" => lab(app).playback.speed_level == -1,
         "next-pane" | "next-page" => now.focus != before.focus,
         "sequence" => now.moments == before.moments && now.sequence != before.sequence,
-        "inspect" => lab(app).panes.has_inspector() && now.moments == before.moments,
+        "inspect" => lab(app).panes.has_inspector && now.moments == before.moments,
         "play" => lab(app).playback.playing,
         // These select something, which is impossible at the end of a list.
         "node" | "up" | "down" => now.moments == before.moments && app.screens.overlay().is_none(),

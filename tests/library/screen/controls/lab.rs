@@ -338,7 +338,7 @@ fn the_palette_finds_every_action() {
     press(&mut app, "`时序`");
     assert!(column(&app).contains("Switch between the picture and the"), "{}", column(&app));
     press(&mut app, "enter");
-    assert!(lab(&app).panes.has_sequence());
+    assert!(lab(&app).panes.has_sequence);
     press(&mut app, "ctrl-p");
     press(&mut app, "`crash n2` enter");
     assert!(!lab(&app).run.facts().nodes[1].up, "lines are found, too");
@@ -395,9 +395,9 @@ fn the_run_matches_snapshots() {
 fn views_of_show_open_from_the_menu() {
     for (page, view) in VIEWS.iter().filter(|view| view.is_in_lab_menu).enumerate() {
         let mut app = led(&[]);
-        app.screens.lab_mut().unwrap().panes.show_timeline(false);
+        app.screens.lab_mut().unwrap().panes.has_timeline = false;
         press(&mut app, &format!("v [Timeline] tab*{page}"));
-        assert!(lab(&app).panes.has_timeline());
+        assert!(lab(&app).panes.has_timeline);
         assert_eq!(lab(&app).panes.side_pane(), Some(Pane::Printed));
         let printed = lab(&app)
             .run

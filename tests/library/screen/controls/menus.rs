@@ -250,7 +250,7 @@ fn paxos_offers_neither_logs_nor_past_leaders() {
     let mut app = home_lab("paxos", "→*6 N");
     assert!(!labels(&app).concat().contains("given logs"));
     press(&mut app, "esc v [Timeline]");
-    assert!(lab(&app).panes.has_timeline() && !screen_prose(&mut app, NARROW).contains("eaders"));
+    assert!(lab(&app).panes.has_timeline && !screen_prose(&mut app, NARROW).contains("eaders"));
     assert_shows(&mut home_lab("raft", "<elect-leader> v [Timeline]"), "has been the leader");
 }
 

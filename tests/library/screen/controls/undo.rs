@@ -212,7 +212,7 @@ fn a_sentence_says_that_the_old_future_is_kept_and_its_key_shows_it() {
 
         assert!(
             narrow_screen(&mut app).contains("are kept; press B to see them")
-                && !lab(&app).panes.has_timeline()
+                && !lab(&app).panes.has_timeline
         );
         app.language = Language::Zh;
         assert!(narrow_screen(&mut app).contains("仍然保留，按 B 查看"));

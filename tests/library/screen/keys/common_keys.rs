@@ -243,7 +243,7 @@ fn place(state: &State) -> String {
         }
         Screen::Tradeoffs(screen) => format!("{:?}", screen.menu),
         Screen::Lab(lab) => {
-            format!("{:?}", (lab.run.step_id(), lab.panes.open_panes(), lab.panes.has_sequence()))
+            format!("{:?}", (lab.run.step_id(), lab.panes.open_panes(), lab.panes.has_sequence))
         }
         Screen::Overlay(_) if matches!(Kind::of(state), Kind::LabMenu(_)) => {
             crate::screen::driver::menu(state).selected.to_string()

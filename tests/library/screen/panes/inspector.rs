@@ -27,7 +27,7 @@ const VOTED: [&str; 2] = ["fire n1 election", "deliver n1>n2 vote"];
 
 fn raft(bugs: &[&str], lines: &[&str], keys: &str) -> App {
     let mut app = app(session("raft", bugs, lines), Language::En);
-    app.screens.lab_mut().unwrap().panes.show_timeline(false);
+    app.screens.lab_mut().unwrap().panes.has_timeline = false;
     press(&mut app, keys);
     app
 }

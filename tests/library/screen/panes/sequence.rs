@@ -16,7 +16,7 @@ const NARROW: (u16, u16) = (80, 24);
 
 fn open(protocol: &str, lines: &[&str], language: Language) -> App {
     let mut app = app(session(protocol, &[], lines), language);
-    app.screens.lab_mut().unwrap().panes.show_timeline(false);
+    app.screens.lab_mut().unwrap().panes.has_timeline = false;
     press(&mut app, "s");
     app
 }

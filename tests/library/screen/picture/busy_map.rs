@@ -60,7 +60,7 @@ pub fn map(app: &mut App, size: (u16, u16)) -> Map {
 
 /// The same with the ring in place of the lanes.
 pub fn ring(app: &mut App, size: (u16, u16)) -> Map {
-    app.screens.lab_mut().unwrap().panes.show_map(true);
+    app.screens.lab_mut().unwrap().panes.has_map = true;
     map(app, size)
 }
 
@@ -201,7 +201,7 @@ fn no_label_overlaps_anything() {
         for seed in 0..by_tier(2, 40) {
             let mut random = Rng(seed + 100 * nodes as u64);
             let mut app = app(busy_run(name, nodes, seed, 40), [Language::En, Language::Zh][random.below(2)]);
-            app.screens.lab_mut().unwrap().panes.show_timeline(false);
+            app.screens.lab_mut().unwrap().panes.has_timeline = false;
             most = most.max(lab(&app).run.facts().messages.len());
             // The least height at which this many nodes stand in a ring, even above a violation.
             let rows = if nodes == 5 { 32 } else { 48 };
@@ -232,7 +232,7 @@ fn no_label_overlaps_anything() {
 
 pub fn opened(lines: &[&str]) -> App {
     let mut app = app(session("raft", &[], lines), Language::En);
-    app.screens.lab_mut().unwrap().panes.show_timeline(false);
+    app.screens.lab_mut().unwrap().panes.has_timeline = false;
     app
 }
 

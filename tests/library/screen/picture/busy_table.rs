@@ -21,7 +21,7 @@ const FIGURE_7: [&str; 3] = [
 
 fn opened(session: Session, language: Language) -> App {
     let mut app = app(session, language);
-    app.screens.lab_mut().unwrap().panes.show_timeline(false);
+    app.screens.lab_mut().unwrap().panes.has_timeline = false;
     app.theme = Theme::new(ThemeName::Dark, ColorDepth::None, false);
     app
 }
@@ -161,7 +161,7 @@ fn the_marks_and_rounds_of_repairs_agree_with_the_logs() {
 #[test]
 fn the_timeline_has_a_legend() {
     let mut app = app(run(&["fire n1 election", "settle"]), Language::En);
-    assert!(lab(&app).panes.has_timeline());
+    assert!(lab(&app).panes.has_timeline);
     for size in [(80, 24), (120, 36)] {
         let seen = screen(&mut app, size);
         assert!(seen.contains("◆ now  t timeout  c request  k crash"), "{seen}");

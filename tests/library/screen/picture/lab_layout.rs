@@ -18,7 +18,7 @@ use synod::tui::app::State;
 /// A new lab without the timeline.
 fn fresh(lines: &[&str]) -> App {
     let mut app = led(lines);
-    app.screens.lab_mut().unwrap().panes.show_timeline(false);
+    app.screens.lab_mut().unwrap().panes.has_timeline = false;
     let _ = screen(&mut app, WIDE);
     app
 }
@@ -29,7 +29,7 @@ fn the_timeline_opens_and_closes_from_the_menu() {
     press(&mut app, "f [Timeline]");
     assert!(screen(&mut app, WIDE).lines().any(|row| row.starts_with(" main")));
     press(&mut app, "f [Timeline]");
-    assert!(!lab(&app).panes.has_timeline());
+    assert!(!lab(&app).panes.has_timeline);
 }
 
 #[test]
@@ -42,7 +42,7 @@ fn each_heading_says_what_it_means() {
         press(&mut app, "↓");
     }
     click(&mut app, WIDE, "votedFor");
-    assert_eq!(lab(&app).run.cache().overview.table.columns[lab(&app).table.selected_heading()].id, "vote");
+    assert_eq!(lab(&app).run.cache().overview.table.columns[lab(&app).table.selected_heading].id, "vote");
 }
 
 #[test]
@@ -140,7 +140,7 @@ fn another_protocol_can_follow_a_lesson() {
 
 fn typed(lines: &[&str]) -> App {
     let mut app = app(session("raft", &[], &[]), Language::En);
-    app.screens.lab_mut().unwrap().panes.show_timeline(false);
+    app.screens.lab_mut().unwrap().panes.has_timeline = false;
     lines.iter().for_each(|line| press(&mut app, &format!("`:{line}` enter")));
     app
 }
@@ -294,7 +294,7 @@ fn a_narrow_home_screen_names_only_the_settings_that_fit() {
 #[test]
 fn the_lanes_above_the_inspector_keep_a_row_for_its_message() {
     let mut app = home_lab("paxos", "→ i");
-    app.screens.lab_mut().unwrap().panes.show_timeline(true);
+    app.screens.lab_mut().unwrap().panes.has_timeline = true;
 
     let layouts = (12..=30).map(|rows| busy_map::layout(&app, Rect::new(0, 0, 80, rows)));
     let with_lanes: Vec<_> = layouts.filter(|layout| !layout.map.is_empty()).collect();
@@ -319,9 +319,9 @@ fn a_result_takes_its_narrow_wording_before_it_is_cut() {
 fn esc_closes_the_timeline_before_it_leaves_the_lab() {
     let mut app = home_lab("raft", "→ v");
     press(&mut app, "[Timeline]");
-    assert!(lab(&app).panes.has_timeline());
+    assert!(lab(&app).panes.has_timeline);
     press(&mut app, "esc");
-    assert!(!lab(&app).panes.has_timeline());
+    assert!(!lab(&app).panes.has_timeline);
 }
 
 #[test]

@@ -259,7 +259,7 @@ fn messages_show_their_numbers_while_a_command_is_typed() {
 fn the_clients_of_neighbors_both_fit() {
     let script = "cluster paxos nodes=5; request n1 X; step 12; crash n1; request n2 Y";
     let mut app = opened(script, Language::En);
-    app.screens.lab_mut().unwrap().panes.show_timeline(false);
+    app.screens.lab_mut().unwrap().panes.has_timeline = false;
     let seen = screen(&mut app, (80, 24));
     assert!(seen.contains("no reply"), "{seen}");
     assert!(seen.contains("Y waiting"), "{seen}");

@@ -210,10 +210,10 @@ fn in_random_runs_nothing_overlaps_and_no_message_is_hidden_without_a_count() {
                 app.theme = Theme::new(ThemeName::Dark, depth, random.below(4) == 0);
 
                 let lab = app.screens.lab_mut().unwrap();
-                lab.panes.show_timeline(random.below(4) == 0);
+                lab.panes.has_timeline = random.below(4) == 0;
                 lab.selection.event = random.pick(&lab.run.pending_events());
                 // On a lower screen, the inspector replaces the lanes.
-                lab.panes.show_inspector(size.1 >= 24 && random.below(4) == 0);
+                lab.panes.has_inspector = size.1 >= 24 && random.below(4) == 0;
                 let map = map(&mut app, size);
                 check(&app, &map, &mut seen, &format!("{protocol} nodes={nodes} seed={seed} {size:?}"));
             }

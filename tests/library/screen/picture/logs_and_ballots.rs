@@ -19,7 +19,7 @@ const SEPARATE: &str = "cluster paxos nodes=5 option=acceptors=3";
 
 fn open(script: &str, language: Language) -> App {
     let mut app = app(session("raft", &[], &script.split("; ").collect::<Vec<_>>()), language);
-    app.screens.lab_mut().unwrap().panes.show_timeline(false);
+    app.screens.lab_mut().unwrap().panes.has_timeline = false;
     app
 }
 

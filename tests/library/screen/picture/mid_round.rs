@@ -27,7 +27,7 @@ fn after(keys: &str, size: (u16, u16)) -> App {
 
 fn five_nodes(protocol: &str, keys: &str) -> App {
     let mut app = app(session(protocol, &[("nodes", "5")]), Language::En);
-    app.screens.lab_mut().unwrap().panes.show_timeline(false);
+    app.screens.lab_mut().unwrap().panes.has_timeline = false;
     press(&mut app, &spelled_out(keys));
     app
 }

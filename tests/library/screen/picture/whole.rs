@@ -196,7 +196,7 @@ fn in_random_runs_nothing_overlaps_moves_or_is_cut_off() {
         }
 
         let mut app = app(run, random.one_of(&[Language::En, Language::Zh]));
-        app.screens.lab_mut().unwrap().panes.show_timeline(false);
+        app.screens.lab_mut().unwrap().panes.has_timeline = false;
         app.theme = Theme::new(
             ThemeName::Dark,
             random.one_of(&[ColorDepth::True, ColorDepth::None]),

@@ -10,7 +10,7 @@ const ONE_WRITE: [&str; 4] = ["timeout n1", "settle", "write n1 x=1", "settle"];
 #[test]
 fn the_table_shows_the_column_that_it_explains() {
     let mut app = app(session("raft", &[], &ONE_WRITE), Language::En);
-    app.screens.lab_mut().unwrap().panes.show_timeline(false);
+    app.screens.lab_mut().unwrap().panes.has_timeline = false;
     screen(&mut app, SIZE);
     press(&mut app, "tab tab");
 

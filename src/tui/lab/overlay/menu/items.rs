@@ -58,10 +58,10 @@ pub fn views(lab: &Lab) -> Vec<MenuItem> {
 
     let mut items = Vec::new();
     items.extend(
-        action_item(lab, LabAction::Sequence).map(|item| MenuItem { checked: panes.has_sequence(), ..item }),
+        action_item(lab, LabAction::Sequence).map(|item| MenuItem { checked: panes.has_sequence, ..item }),
     );
     items.push(pane_item(panes, Pane::Algorithm));
-    items.push(MenuItem { checked: panes.has_timeline(), ..timeline });
+    items.push(MenuItem { checked: panes.has_timeline, ..timeline });
     items.push(MenuItem { label: UiText::plain(Pane::Guarantees.title_key()), ..guarantees });
     items.push(pane_item(panes, Pane::Clients));
     items.extend(action_item(lab, LabAction::Compare).map(|item| MenuItem {
@@ -70,7 +70,7 @@ pub fn views(lab: &Lab) -> Vec<MenuItem> {
         ..item
     }));
     items.extend(action_item(lab, LabAction::Map).map(|item| MenuItem {
-        checked: panes.has_map(),
+        checked: panes.has_map,
         label: "pane.map".into(),
         ..item
     }));
@@ -87,7 +87,7 @@ fn pane_item(panes: &Panes, pane: Pane) -> MenuItem {
 
 pub fn printed_view_item(panes: &Panes, view: &PrintedView) -> MenuItem {
     MenuItem {
-        checked: panes.side_pane() == Some(Pane::Printed) && panes.printed_view() == view.name,
+        checked: panes.side_pane() == Some(Pane::Printed) && panes.printed_view == view.name,
         description: vec![UiText::plain(format!("complete.show-{}", view.name))],
         ..item(UiText::plain(format!("pane.{}", view.name)), LabCommand::TogglePrintedView(view.name))
     }

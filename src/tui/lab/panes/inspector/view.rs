@@ -70,7 +70,7 @@ pub(crate) fn draw(painter: &mut Painter<'_>, area: Rect, inspector: &Inspector,
     let title = title(&inspection, cx.catalog);
 
     // On a large screen, the pane is also there without having been opened.
-    let inner = if panes.has_inspector() {
+    let inner = if panes.has_inspector {
         painter.accented_pane(area, &title)
     } else {
         painter.pane(area, &title, &[]).inner(SIDE_MARGINS)
@@ -118,7 +118,7 @@ fn keys(is_abridged: bool, cx: PaneContext<'_>) -> UiText {
     let panes = cx.panes;
     let key = if panes.focus() == Pane::Inspector {
         "inspect.keys-focused"
-    } else if !panes.has_inspector() {
+    } else if !panes.has_inspector {
         "inspect.keys"
     } else if is_abridged {
         "inspect.keys-abridged"

@@ -303,8 +303,7 @@ fn trail_gives_up_only_what_it_must(picture: &Picture<'_>) -> Verdict {
         return None;
     }
     // A command needs a numbered row for each message.
-    let needs_more_rows =
-        picture.lab.panes.is_typing_command() && !picture.lab.run.facts().messages.is_empty();
+    let needs_more_rows = picture.lab.panes.is_typing_command && !picture.lab.run.facts().messages.is_empty();
     let has_less_room = lanes.height < resting.lanes.height || needs_more_rows;
     // One blank row sets the divider apart, and another one the table.
     Some(picture.trail_rows() >= resting.trail_rows || (has_less_room && picture.blank_rows() <= 2))
