@@ -166,7 +166,7 @@ impl Lab {
 
     pub(crate) fn show_script_to_given_state(&mut self) {
         self.panes.printed_view = GIVEN_RUN_NAME;
-        self.text_panes.printed = Scroll::TOP;
+        self.text_scrolls.insert(Pane::Printed, Scroll::TOP);
         self.focus(Pane::Printed);
     }
 

@@ -26,7 +26,7 @@ use algorithm::row::CodeRow;
 use strum::{IntoStaticStr, VariantArray};
 
 /// A part of the lab's screen that can have the focus.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, IntoStaticStr, VariantArray)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "lowercase")]
 pub enum Pane {
     /// The pending messages and timers.

@@ -2,19 +2,10 @@
 //! [clients](super::clients), and the views that `show` prints.
 
 use super::drawing::PaneContext;
-use super::scroll::Scroll;
 use crate::session::describe;
 use crate::sim::script::LocatedText;
 use crate::tui::widgets::paint::TextRows;
 use ratatui::text::Line;
-
-/// How far each of them is scrolled, which is all their state.
-#[derive(Debug, Default)]
-pub(crate) struct TextPanes {
-    pub guarantees: Scroll,
-    pub clients: Scroll,
-    pub printed: Scroll,
-}
 
 /// The output of `show`, with violations and refusals in red.
 pub(crate) fn add_printed(cx: PaneContext<'_>, name: &str, rows: &mut TextRows) {

@@ -4,7 +4,6 @@
 //! and still makes progress, and a [`FailingRun`] is a run in which it fails. The user can *watch* that run, which then
 //! becomes a [demo](crate::tui::lab::demo).
 
-use super::scroll::Scroll;
 use super::{Pane, Panes};
 use crate::catalog::Setup;
 use crate::experiments::what_if::{FailingRun, WhatIfReport, check_supported};
@@ -23,7 +22,6 @@ pub struct VerdictsPane {
     latest: Option<Verdicts>,
     /// Set while `g` waits for the search.
     awaits_failing_run: bool,
-    pub(crate) scroll: Scroll,
 }
 
 impl VerdictsPane {
