@@ -10,7 +10,7 @@ use crate::model::{Event, MAX_NODES, NodeId, UiText};
 use crate::session::show::{PrintedView, history_views};
 use crate::session::situations::{self, Situation};
 use crate::sim::script::{ClusterCommand, ScriptCommand};
-use crate::tui::action::{LabCommand, UiCommand};
+use crate::tui::action::LabCommand;
 use crate::tui::lab::Lab;
 use crate::tui::lab::keys::{self, ActionRow, LabAction};
 use crate::tui::lab::panes::{Pane, Panes, pages};
@@ -29,15 +29,10 @@ pub fn untranslated_label(text: impl Into<String>) -> UiText {
 /// The item for a row of the table of actions. It is disabled if the action is impossible now.
 pub fn item_for_action_row(lab: &Lab, row: &ActionRow) -> MenuItem {
     let command = row.command(lab);
-    MenuItem {
-        heading: None,
-        key: "",
-        checked: false,
-        disabled: command.is_err(),
-        label: keys::action_label(lab, row.action),
-        description: vec![UiText::plain(row.action.help_key())],
-        command: command.unwrap_or_else(|why| UiCommand::LabCommand(LabCommand::Refuse(why))),
-    }
+    let disabled = command.is_err();
+    let command = command.unwrap_or_else(|why| LabCommand::Refuse(why).into());
+    let about = UiText::plain(row.action.help_key());
+    MenuItem { disabled, ..item(keys::action_label(lab, row.action), command).described(about) }
 }
 
 /// The panes and diagrams that can be opened. Those that are open are checked.

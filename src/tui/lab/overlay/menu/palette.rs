@@ -138,15 +138,7 @@ fn command_item(suggestion: Suggestion) -> MenuItem {
 
 fn theme_item(theme: ThemeName) -> MenuItem {
     let (label, about) = theme_texts(theme);
-    MenuItem {
-        heading: None,
-        key: "",
-        checked: false,
-        disabled: false,
-        label,
-        description: vec![about],
-        command: UiCommand::SetTheme(theme),
-    }
+    item(label, UiCommand::SetTheme(theme)).described(about)
 }
 
 /// The item for a lesson that a search has found.

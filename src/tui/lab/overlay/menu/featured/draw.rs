@@ -146,8 +146,7 @@ fn description_rows(item: &MenuItem, columns: u16, cx: PaneContext<'_>) -> u16 {
 
 /// The changed handler, if the item is a bug.
 fn excerpt_of(item: &MenuItem, cx: PaneContext<'_>) -> Option<Excerpt> {
-    let UiCommand::LabCommand(LabCommand::SetBug { bug, is_injected: _ }) = item.command else { return None };
-    Excerpt::of(bug, cx.run, cx.catalog)
+    Excerpt::of(item.featured_bug()?, cx.run, cx.catalog)
 }
 
 impl Excerpt {
