@@ -8,11 +8,10 @@ use crate::tui::lab::panes::Pane;
 use crate::tui::lab::panes::drawing::register_click;
 use crate::tui::lab::status::safety;
 use crate::tui::widgets::lanes::{RowTag, WholeRunView};
-use crate::tui::widgets::paint::Painter;
+use crate::tui::widgets::paint::{Painter, TextRows};
 use crate::tui::widgets::touch::capitalized;
-use crate::util::text_layout::wrap_styled;
 use ratatui::layout::Rect;
-use ratatui::style::Style;
+use ratatui::text::Line;
 
 /// The words at the end of a demo.
 pub struct DemoEnding {
@@ -59,25 +58,21 @@ impl DemoEnding {
         })
     }
 
-    /// The rows in an area of this width, each as its styled parts.
-    pub fn lines(&self, columns: usize, cx: Context<'_>) -> Vec<Vec<(String, Style)>> {
+    /// The rows in an area of this width.
+    pub fn lines(&self, columns: usize, cx: Context<'_>) -> Vec<Line<'static>> {
         let theme = cx.theme;
         let style = if self.has_failed { theme.bad } else { theme.good().bold() };
-        let mut lines = wrap_styled(&[(self.verdict.clone(), style)], columns);
+        let mut rows = TextRows::new(columns);
+        rows.spans(&[(self.verdict.clone(), style)]);
         if !self.reason.is_empty() {
             let tag = (self.tag.word(cx.catalog).to_string(), self.tag.style(theme).reversed());
-            lines.extend(wrap_styled(&[tag, (format!(" {}", self.reason), theme.text)], columns));
+            rows.spans(&[tag, (format!(" {}", self.reason), theme.text)]);
         }
-        lines
+        rows.into_lines()
     }
 
     pub fn draw(&self, painter: &mut Painter<'_>, area: Rect, cx: Context<'_>) {
-        for (line, row) in self.lines(area.width.into(), cx).iter().zip(area.rows()) {
-            let mut x = row.x;
-            for (text, style) in line {
-                x = painter.write((x, row.y), text, row.right() - x, *style);
-            }
-        }
+        painter.lines(area, &self.lines(area.width.into(), cx));
         register_click(painter, area, Pane::Explanation, None);
     }
 }

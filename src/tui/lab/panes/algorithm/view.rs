@@ -122,7 +122,9 @@ pub fn screen_reader_lines(
     columns: usize,
 ) -> Vec<String> {
     let listing = pane.listing(cx.run);
-    let mut lines = vec![title_line(&listing, cx, columns)];
+    let title = cx.theme.spell_arrows(&entries::title(&listing, cx)).into_owned();
+    let step = entries::step_label(&listing, cx).unwrap_or_default();
+    let mut lines = vec![Line::from(format!("{title} {step}"))];
     lines.extend(code_lines(&listing, cx, columns).into_iter().map(|(_, line)| line));
     lines.extend(status_lines(verdicts, cx, columns));
     lines.push(legend(&listing, cx, columns));
@@ -130,19 +132,6 @@ pub fn screen_reader_lines(
 
     // The blanks that align the columns mean nothing when they are read out.
     lines.iter().map(|line| join(line.to_string().split_whitespace(), " ")).collect()
-}
-
-/// The title with the explained step at its right, as one line of text.
-fn title_line(listing: &CodeListing<'_>, cx: PaneContext<'_>, columns: usize) -> Line<'static> {
-    let step = entries::step_label(listing, cx).unwrap_or_default();
-    let room = columns.saturating_sub(width(&step) + EDGE);
-    let title = cut(
-        &cx.theme.spell_arrows(&entries::title(listing, cx)),
-        room.saturating_sub(1),
-        cx.theme.glyphs.more,
-    );
-    let gap = " ".repeat(room.saturating_sub(width(&title)));
-    Line::from(vec![Span::styled(title + &gap, cx.theme.strong), Span::styled(step, cx.theme.accent)])
 }
 
 /// The first row to show. The selection is visible, and with it as much as fits of its handler, or of the explained step.
