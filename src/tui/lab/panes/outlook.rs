@@ -22,7 +22,7 @@ pub struct OutlookPane {
     /// The exact outlook or the reason why there is none, with the
     /// [origin](crate::tui::lab::run::LabRun::step_id) that it belongs to.
     exact: Option<((MomentId, usize), Result<ExactOutlook, NoExactOutlook>)>,
-    /// The bounded search, if there is no exact outlook.
+    /// The bounded search from the same step, if there is no exact outlook.
     cached: Option<CachedOutlook>,
     selected: usize,
 }
@@ -32,14 +32,9 @@ impl OutlookPane {
         self.selected = row;
     }
 
-    /// The bounded search for all outcomes, if it belongs to the current step.
-    pub fn cached_outlook(&self, run: &LabRun) -> Option<&CachedOutlook> {
-        self.cached.as_ref().filter(|cached| cached.origin == run.step_id())
-    }
-
-    /// What that search has found so far.
+    /// What the bounded search has found so far, if it belongs to the current step.
     pub fn outlook(&self, run: &LabRun) -> Option<&Outlook> {
-        self.cached_outlook(run).map(|cached| &cached.outlook)
+        self.exact_outlook(run).and(self.cached.as_ref()).map(|cached| &cached.outlook)
     }
 
     /// The exact outlook of this step, or why there is none. `None` until it has been computed.
@@ -76,7 +71,7 @@ impl OutlookPane {
     }
 
     /// Whether the bounded search or the exact outlook knows a run that leads to the selected outcome.
-    pub(crate) fn has_run_to_outcome(&self, run: &LabRun) -> bool {
+    pub(crate) fn can_play_selected_outcome(&self, run: &LabRun) -> bool {
         if let Some(index) = self.selected_row(run)
             && let Some(outlook) = self.outlook(run)
             && matches!(outlook.statuses[index], OutcomeStatus::Reachable { .. })
@@ -89,9 +84,7 @@ impl OutlookPane {
 
 /// The results so far of a bounded search for all outcomes.
 #[derive(Debug)]
-pub struct CachedOutlook {
-    /// The step from which the search started, as [`LabRun::step_id`](crate::tui::lab::run::LabRun::step_id) gives it.
-    origin: (MomentId, usize),
+struct CachedOutlook {
     outlook: Outlook,
     is_over: bool,
     /// The search. Dropping it stops it.

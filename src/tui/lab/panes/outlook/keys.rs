@@ -10,5 +10,5 @@ use crate::tui::lab::run::LabRun;
 pub fn play_selected_outcome(pane: &OutlookPane, run: &LabRun, panes: &Panes) -> ActionResult {
     require_focus(panes, Pane::Outlook)?;
     let play = unless_in_mission(run, LabCommand::PlaySelectedOutcome)?;
-    allow_if(pane.has_run_to_outcome(run), play, "notice.no-prospect")
+    allow_if(pane.can_play_selected_outcome(run), play, "notice.no-prospect")
 }

@@ -56,15 +56,12 @@ impl OutlookPane {
 
     /// Whether the outlook pane is open, and its list for the current step is not complete yet.
     pub(crate) fn needs_poll(&self, run: &LabRun, panes: &Panes) -> bool {
-        if panes.side_pane() != Some(Pane::Outlook) || self.has_exact_outlook(run) {
+        if panes.side_pane() != Some(Pane::Outlook) {
             return false;
         }
-        let is_bounded_search_over = self.cached_outlook(run).is_some_and(|bounded| bounded.is_over);
-        !is_bounded_search_over
-    }
-
-    fn has_exact_outlook(&self, run: &LabRun) -> bool {
-        matches!(self.exact_outlook(run), Some(Ok(_)))
+        let is_complete =
+            self.exact_outlook(run).is_some() && self.cached.as_ref().is_none_or(|bounded| bounded.is_over);
+        !is_complete
     }
 
     /// Works on the outlook of the current step: exactly if that is possible, and otherwise by a bounded search.
@@ -75,18 +72,11 @@ impl OutlookPane {
 
         let has_tried_exact = self.exact_outlook(run).is_some();
         if !has_tried_exact {
-            self.exact = Some((run.step_id(), run.session().exact_outlook()));
-            self.cached = None;
+            let exact = run.session().exact_outlook();
+            self.cached = exact.is_err().then(|| start_outlook_search(run));
+            self.exact = Some((run.step_id(), exact));
         }
-        if self.has_exact_outlook(run) { WorkStatus::Finished } else { self.poll_bounded_search(run) }
-    }
-
-    /// Collects the progress of the bounded search, after starting it if the current step has none.
-    fn poll_bounded_search(&mut self, run: &LabRun) -> WorkStatus {
-        if self.cached_outlook(run).is_none() {
-            self.cached = Some(start_outlook_search(run));
-        }
-        let Some(bounded) = &mut self.cached else { return WorkStatus::Idle };
+        let Some(bounded) = &mut self.cached else { return WorkStatus::Finished };
 
         (bounded.outlook, bounded.is_over) = bounded.search.poll();
         WorkStatus::after_turn(bounded.is_over)
@@ -97,5 +87,5 @@ impl OutlookPane {
 fn start_outlook_search(run: &LabRun) -> CachedOutlook {
     let search = OutlookSearch::of(run.session().history(), search::processors());
     let outlook = search.outlook.clone();
-    CachedOutlook { origin: run.step_id(), outlook, is_over: false, search: search.in_background() }
+    CachedOutlook { outlook, is_over: false, search: search.in_background() }
 }
