@@ -108,7 +108,7 @@ impl Lab {
             let from = self.playback.flight_animation.progress(message).unwrap_or(0.0);
             let to = if steps.iter().any(|step| step.event.message() == Some(message)) {
                 1.0
-            } else if self.run.is_link_slow(flight.message.from(), flight.message.to())
+            } else if self.run.facts().is_slow(flight.message.from(), flight.message.to())
                 && end_time < flight.due
             {
                 (end_time - flight.sent_at) as f32 / (flight.due - flight.sent_at) as f32

@@ -1,7 +1,7 @@
 //! What is wrong with the lab's network, and the command that repairs all of it.
 
 use super::LabRun;
-use crate::model::{Activity, Event, NodeFacts, NodeId, TimeRange, UiText};
+use crate::model::{Activity, Event, NodeFacts, TimeRange, UiText};
 use crate::sim::Step;
 use crate::sim::script::ScriptCommand;
 
@@ -17,11 +17,6 @@ impl LabRun {
     /// Whether no link is cut, slow or lossy.
     pub(crate) fn is_network_healthy(&self) -> bool {
         !self.facts.has_cuts() && self.facts.slow_links.is_empty() && self.loss_percent() == 0
-    }
-
-    /// Whether the link from one node to another has been given its own latency.
-    pub fn is_link_slow(&self, from: NodeId, to: NodeId) -> bool {
-        self.facts.is_slow(from, to)
     }
 
     /// If a phase is a timeout that came before its node's messages on slow links, says how far those still have to go.
@@ -43,7 +38,7 @@ impl LabRun {
             was_under_way
                 && is_awaited
                 && self.will_arrive(flight)
-                && self.is_link_slow(message.from(), message.to())
+                && self.facts.is_slow(message.from(), message.to())
         });
         let first_due = overtaken.map(|flight| flight.due).min()?;
         Some(UiText::plain("notice.overtaken").with("time", first_due - timeout.time))

@@ -76,10 +76,6 @@ pub fn why_undeliverable(cx: PaneContext<'_>, flight: &AnyInFlight) -> Option<Ui
 }
 
 /// Says which timer fires next, and when.
-pub(crate) fn timer_text(cx: PaneContext<'_>, target: Target) -> String {
-    describe_timer(cx.run, target).map_or_default(|text| cx.catalog.format(&text))
-}
-
 pub(crate) fn describe_timer(run: &LabRun, target: Target) -> Option<UiText> {
     let Target::Timer { node, index } = target else { return None };
     let (timer, due) = run.facts().node(node)?.timers.get(index)?;
@@ -95,10 +91,7 @@ pub(crate) fn describe_timer(run: &LabRun, target: Target) -> Option<UiText> {
 
 /// What `space` does in an idle cluster. The text names the key unless `→` does the same.
 pub(crate) fn idle_action_text(cx: PaneContext<'_>, event: &Event) -> String {
-    cx.catalog.format(&describe_idle_action(cx.run, cx.selection, event))
-}
-
-pub(crate) fn describe_idle_action(run: &LabRun, selection: &Selection, event: &Event) -> UiText {
+    let PaneContext { catalog, run, selection, .. } = cx;
     let text = match event {
         Event::Request(_, command) => {
             let key = if run.automatic_first_request(selection.node).is_some() {
@@ -111,7 +104,7 @@ pub(crate) fn describe_idle_action(run: &LabRun, selection: &Selection, event: &
         Event::Restart(_) => UiText::plain("lab.next-restart"),
         _ => UiText::plain("lab.next-resume"),
     };
-    text.with("node", event.node())
+    catalog.format(&text.with("node", event.node()))
 }
 
 /// The effect of the event that the user has selected, or of crashing the node just selected.

@@ -178,7 +178,8 @@ fn pending_row(cx: PaneContext<'_>, target: Target) -> Row {
         return Row::in_flight(flight, cx.run.facts(), cx.catalog);
     }
     let node = if let Target::Timer { node, index: _ } = target { node } else { cx.selection.node };
-    Row::pending(RowEvent::Node(node, NodeEvent::Timer), events::view::timer_text(cx, target), cx.run.facts())
+    let text = events::view::describe_timer(cx.run, target).map_or_default(|text| cx.catalog.format(&text));
+    Row::pending(RowEvent::Node(node, NodeEvent::Timer), text, cx.run.facts())
 }
 
 /// Draws the headings, the visible rows, and the legend if there is room. The causes and effects of the `marked` step

@@ -12,10 +12,6 @@ use crate::tui::lab::panes::inspector::Inspector;
 use crate::tui::theme::UNICODE;
 use crate::tui::widgets::touch::{Item, Look};
 
-pub fn screen_reader_lines(inspector: &Inspector, cx: PaneContext<'_>) -> Vec<String> {
-    lines(&inspector.inspection(cx.run, cx.selection), cx.catalog)
-}
-
 /// The title, and a line for each field or group. Only new lines are read out, so each must make sense alone.
 pub(crate) fn lines(inspection: &Inspection, catalog: &MessageCatalog) -> Vec<String> {
     let writer = ValueWriter::with_default_limit(catalog);
