@@ -51,14 +51,7 @@ impl Mode {
     }
 
     pub fn mission(&self) -> Option<&MissionStatus> {
-        match self {
-            Mode::Free { .. }
-            | Mode::FromTradeoffChart
-            | Mode::FactCheck
-            | Mode::AfterLesson
-            | Mode::Exercise(_) => None,
-            Mode::Mission(_, status) => Some(status),
-        }
+        if let Mode::Mission(_, status) = self { Some(status) } else { None }
     }
 
     pub(crate) fn mission_mut(&mut self) -> Option<&mut MissionStatus> {
@@ -66,14 +59,7 @@ impl Mode {
     }
 
     pub(crate) fn title(&self) -> &[UiText] {
-        match self {
-            Mode::Free { title } => title,
-            Mode::FromTradeoffChart
-            | Mode::FactCheck
-            | Mode::AfterLesson
-            | Mode::Exercise(_)
-            | Mode::Mission(..) => &[],
-        }
+        if let Mode::Free { title } = self { title } else { &[] }
     }
 
     pub(crate) fn is_fact_check(&self) -> bool {

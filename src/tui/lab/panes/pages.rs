@@ -55,10 +55,8 @@ pub(crate) fn other_pages(run: &LabRun, panes: &Panes) -> Vec<Page> {
 
 /// Opens the next page, or the first after the last.
 pub(crate) fn next(others: Vec<Page>) -> ActionResult {
-    match others.into_iter().next() {
-        Some(page) => Ok(page.open),
-        None => refuse("notice.unknown-key"),
-    }
+    let Some(page) = others.into_iter().next() else { return refuse("notice.unknown-key") };
+    Ok(page.open)
 }
 
 /// What `backtab` does: it opens the previous page, or in a view without pages, focuses the previous pane.
