@@ -267,10 +267,8 @@ impl Deck<'_> {
 
         // Going back has forgotten any wait after the last step.
         if now > self.lab.run.session().now() {
-            self.lab
-                .run
-                .session_ahead_of_picture()
-                .run(ScriptCommand::SetClock { time_ms: now }, &mut |_| {})?;
+            let session = self.lab.run.session_ahead_of_picture();
+            session.run(ScriptCommand::SetClock { time_ms: now }, &mut |_| {})?;
         }
         Ok(())
     }

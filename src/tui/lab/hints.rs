@@ -183,12 +183,9 @@ impl Advisor<'_> {
         let last_event = self.run.session().history().last_step().map(|step| &step.event);
         let follows_fault =
             last_event.is_some_and(|it| !matches!(it, Event::Request(..) | Event::Deliver(_)));
-        let is_new = !self
-            .run
-            .cache()
-            .facts_before_key
-            .as_deref()
-            .is_some_and(|before| has_timer_bar(before) && opening_ballot(before).is_none());
+        let before_key = self.run.cache().facts_before_key.as_deref();
+        let is_new =
+            !before_key.is_some_and(|before| has_timer_bar(before) && opening_ballot(before).is_none());
 
         let is_due = facts.step <= last_step && is_new && !follows_fault && self.run.compared_run().is_none();
         (is_due && has_timer_bar(facts)).then(|| TIMER_HINT.into())

@@ -35,33 +35,30 @@ fn extends(log: &Log, prefix: &Log) -> bool {
 impl Advisor<'_> {
     /// Offers the first step toward a connected majority, if there is none. It prefers the node that `r` would restart.
     pub(super) fn recovery_hint(&self) -> Option<UiText> {
-        let config = &self.run.facts().config;
-        let running = config.proposers().without(self.run.facts().down().union(self.run.facts().paused()));
+        let facts = self.run.facts();
+        let config = &facts.config;
+        let running = config.proposers().without(facts.down().union(facts.paused()));
         let is_missing_proposer =
             |node| config.has_separate_roles() && running.is_empty() && config.proposers().contains(node);
 
         // Paxos retries one request in many rounds.
-        let blocked = if self.run.facts().profile.liveness.is_single_decree {
-            "blocked.round"
-        } else {
-            "blocked.request"
-        };
+        let blocked =
+            if facts.profile.liveness.is_single_decree { "blocked.round" } else { "blocked.request" };
 
-        Some(
-            match self.run.facts().first_recovery_step_preferring(self.selection.restart_target(self.run))? {
-                RecoveryStep::Restart(node) if is_missing_proposer(node) => {
-                    self.restart_hint(node, "hint.no-proposer", "hint.select-no-proposer")
-                }
-                RecoveryStep::Resume(node) if is_missing_proposer(node) => {
-                    node_hint("hint.resume-proposer", node)
-                }
-                RecoveryStep::Restart(node) => self
-                    .restart_hint(node, "hint.no-majority", "hint.select-no-majority")
-                    .with("kind", blocked),
-                RecoveryStep::Resume(node) => node_hint("hint.resume", node).with("kind", blocked),
-                RecoveryStep::Heal => UiText::plain("hint.heal").with("kind", blocked),
-            },
-        )
+        let step = facts.first_recovery_step_preferring(self.selection.restart_target(self.run))?;
+        Some(match step {
+            RecoveryStep::Restart(node) if is_missing_proposer(node) => {
+                self.restart_hint(node, "hint.no-proposer", "hint.select-no-proposer")
+            }
+            RecoveryStep::Resume(node) if is_missing_proposer(node) => {
+                node_hint("hint.resume-proposer", node)
+            }
+            RecoveryStep::Restart(node) => {
+                self.restart_hint(node, "hint.no-majority", "hint.select-no-majority").with("kind", blocked)
+            }
+            RecoveryStep::Resume(node) => node_hint("hint.resume", node).with("kind", blocked),
+            RecoveryStep::Heal => UiText::plain("hint.heal").with("kind", blocked),
+        })
     }
 
     /// An experiment that cannot wait until the cluster is quiet.
@@ -96,10 +93,8 @@ impl Advisor<'_> {
 
     /// Like [`action_hint`](Self::action_hint), for a request. A request may reach a node that is not selected.
     pub(super) fn request_hint(&self, node: NodeId, key: &'static str, select_first: &'static str) -> UiText {
-        node_hint(
-            if self.run.request_recipient(self.selection.node).node == node { key } else { select_first },
-            node,
-        )
+        let recipient = self.run.request_recipient(self.selection.node).node;
+        node_hint(if recipient == node { key } else { select_first }, node)
     }
 
     /// Like [`action_hint`](Self::action_hint), for a restart. `r` may restart a node that is not selected.
@@ -130,11 +125,8 @@ impl Advisor<'_> {
 
     /// In an idle cluster, points out a last entry from an earlier term that the leader has not committed.
     pub(super) fn earlier_term_advice(&self) -> Option<UiText> {
-        let leader = self
-            .run
-            .facts()
-            .newest_leader()
-            .filter(|leader| leader.id == self.run.request_recipient(self.selection.node).node)?;
+        let recipient = self.run.request_recipient(self.selection.node).node;
+        let leader = self.run.facts().newest_leader().filter(|leader| leader.id == recipient)?;
         let log = log_of_entries(leader)?;
 
         let index = log.last_index();
@@ -226,25 +218,25 @@ impl Advisor<'_> {
 
     /// A leader on the minority side of a partition.
     pub(super) fn stranded_leader(&self) -> Option<NodeId> {
-        if !self.run.facts().holds_elections() {
+        let facts = self.run.facts();
+        if !facts.holds_elections() {
             return None;
         }
-        self.run
-            .facts()
-            .leaders()
-            .find(|leader| serves_requests(leader) && self.run.facts().is_in_minority(leader))
-            .map(|leader| leader.id)
+        let stranded =
+            facts.leaders().find(|leader| serves_requests(leader) && facts.is_in_minority(leader))?;
+        Some(stranded.id)
     }
 
     /// Finds the followers in the leader's term whose logs continue after the end of the leader's.
     fn surplus_entry(&self) -> Option<SurplusEntry> {
-        let leader = self.run.facts().newest_leader().filter(|leader| serves_requests(leader))?;
+        let facts = self.run.facts();
+        let leader = facts.newest_leader().filter(|leader| serves_requests(leader))?;
         let leader_log = log_of_entries(leader)?;
 
-        let reached =
-            self.run.facts().nodes.iter().filter(|node| {
-                self.run.facts().can_deliver(leader.id, node.id) && node.epoch == leader.epoch
-            });
+        let reached = facts
+            .nodes
+            .iter()
+            .filter(|node| facts.can_deliver(leader.id, node.id) && node.epoch == leader.epoch);
         let longer = reached.filter(|node| node.log().is_some_and(|log| extends(&log, &leader_log)));
         let followers: NodeSet = longer.map(|node| node.id).collect();
         (!followers.is_empty()).then_some(SurplusEntry { leader: leader.id, followers })

@@ -129,12 +129,8 @@ impl Prompt {
         };
         // Earlier commands cannot be recalled here.
         let history_len = 0;
-        let prompt = Prompt::new(
-            request_prefix(route.node(), run.session()),
-            &run.next_unused_value(),
-            history_len,
-            run.session(),
-        );
+        let prefix = request_prefix(route.node(), run.session());
+        let prompt = Prompt::new(prefix, &run.next_unused_value(), history_len, run.session());
         Prompt { request: Some(route), ..prompt }
     }
 

@@ -157,14 +157,8 @@ impl Lab {
 
         let has_begun = past.last().is_some_and(|step| !step.at.is_zero());
         let next = events.clone().next().and_then(Event::message);
-        if has_begun
-            && self
-                .run
-                .cache()
-                .frozen_lane_rows
-                .as_ref()
-                .is_some_and(|held| next.is_none_or(|id| held.has_message(id)))
-        {
+        let frozen = self.run.cache().frozen_lane_rows.as_ref();
+        if has_begun && frozen.is_some_and(|rows| next.is_none_or(|id| rows.has_message(id))) {
             return;
         }
         let lost =

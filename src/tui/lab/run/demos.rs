@@ -2,7 +2,7 @@
 
 use super::LabRun;
 use super::editor::RunEditor;
-use crate::model::{UiText, Violation};
+use crate::model::{Facts, UiText, Violation};
 use crate::session::situations::{self, Situation};
 use crate::tui::lab::demo::BugDemo;
 use crate::tui::lab::demo::featured::{self, FeaturedBug};
@@ -85,13 +85,9 @@ impl LabRun {
 
     /// Whether no option or external server changes the algorithm. The roles of Paxos do not.
     pub(crate) fn runs_basic_algorithm(&self) -> bool {
-        let config = &self.facts.config;
-        let mut changed = self
-            .facts
-            .profile
-            .options
-            .iter()
-            .filter(|option| !config.option_is(option, option.default_value));
+        let Facts { profile, config, .. } = &*self.facts;
+        let mut changed =
+            profile.options.iter().filter(|option| !config.option_is(option, option.default_value));
         changed.all(|option| option.name == crate::model::config::ACCEPTOR_COUNT.name)
             && self.session.setup().program.is_none()
     }

@@ -60,12 +60,8 @@ fn slow_item(run: &LabRun, selected: NodeId) -> MenuItem {
     };
 
     let text = |key| UiText::plain(key).with("node", selected).with("time", SLOW_LATENCY.to_string());
-    command_item(
-        run,
-        text(label),
-        text(about),
-        Event::SetLatency(LinkSelection::Node(selected), latency).into(),
-    )
+    let event = Event::SetLatency(LinkSelection::Node(selected), latency);
+    command_item(run, text(label), text(about), event.into())
 }
 
 /// Makes the network lossy, or reliable again.

@@ -146,11 +146,8 @@ pub fn sentences(cx: PaneContext<'_>) -> Vec<Spans> {
 
     // The detailed level also says what the step sent.
     if catalog.language.is_detailed() && explanation.first_step == run.facts().step {
-        let sent = run
-            .cache()
-            .narration
-            .description()
-            .and_then(|description| description.describe_sent_messages(catalog));
+        let description = run.cache().narration.description();
+        let sent = description.and_then(|description| description.describe_sent_messages(catalog));
         sentences.extend(sent.map(|sent| vec![(sent, theme.dim)]));
     }
     sentences

@@ -266,13 +266,8 @@ fn draw_headings(painter: &mut Painter<'_>, area: Rect, columns: Columns, cx: Pa
         let room = if is_last { NAME_OVERHANG + GAP } else { columns.lanes.columns_per_lane - 1 };
         let name = cut(node.name(), room, "");
         let style = if node.id == cx.selection.node { theme.accent } else { theme.strong };
-        put_heading(
-            painter,
-            area,
-            columns.first_lane + node.id.index() * columns.lanes.columns_per_lane,
-            &name,
-            style,
-        );
+        let lane = columns.first_lane + node.id.index() * columns.lanes.columns_per_lane;
+        put_heading(painter, area, lane, &name, style);
     }
 }
 

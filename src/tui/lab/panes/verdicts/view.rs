@@ -45,13 +45,8 @@ pub fn rows<'a>(pane: &VerdictsPane, cx: PaneContext<'a>) -> Vec<Row<'a>> {
         vec![verdict_row("what-if.safety", safety, wording::safety_verdict(safety, catalog), pane, cx)];
     // Once safety has failed, progress is worth a row only if it fails too.
     if safety.failing_run.is_none() || progress.failing_run.is_some() {
-        rows.push(verdict_row(
-            "what-if.progress",
-            progress,
-            wording::progress_verdict(report, catalog),
-            pane,
-            cx,
-        ));
+        let summary = wording::progress_verdict(report, catalog);
+        rows.push(verdict_row("what-if.progress", progress, summary, pane, cx));
     }
     rows
 }
