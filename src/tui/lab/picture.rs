@@ -1,4 +1,4 @@
-//! The lab's picture of the cluster: the [`tracker`], the cards and lanes of the [`map`] , and the
+//! The lab's picture of the cluster: the [`tracker`], the cards and lanes of the [`map`], and the
 //! [`table`] below them. A [`comparison`] shows two such pictures, and [`figure`] exports one.
 
 pub(crate) mod comparison;

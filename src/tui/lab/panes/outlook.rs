@@ -20,7 +20,7 @@ pub(crate) mod view;
 #[derive(Debug, Default)]
 pub struct OutlookPane {
     /// The exact outlook or the reason why there is none, with the
-    /// [origin](crate::tui::lab::run::LabRun::step_id) that it belongs to.
+    /// [step](crate::tui::lab::run::LabRun::step_id) that it belongs to.
     exact: Option<((MomentId, usize), Result<ExactOutlook, NoExactOutlook>)>,
     /// The bounded search from the same step, if there is no exact outlook.
     cached: Option<CachedOutlook>,

@@ -19,7 +19,7 @@ const SEARCH_TIMEOUT: Duration = Duration::from_secs(30);
 /// A search for a state in which a condition holds.
 #[derive(Debug)]
 pub struct SearchTask {
-    /// The condition.
+    /// The condition as it was typed, without its bounds.
     text: String,
     /// The step from which the search started.
     moment: MomentId,

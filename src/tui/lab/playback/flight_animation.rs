@@ -75,8 +75,8 @@ impl FlightAnimation {
 impl Lab {
     /// The flight animation, if there is one and it starts from the step that is shown.
     pub fn flight_animation(&self) -> Option<&FlightAnimation> {
-        let flight_animation = &self.playback.flight_animation;
-        if flight_animation.origin == Some(self.run.step_id()) { Some(flight_animation) } else { None }
+        let animation = &self.playback.flight_animation;
+        if animation.origin == Some(self.run.step_id()) { Some(animation) } else { None }
     }
 
     /// Moves everything to where it is after this share of the time between two events.

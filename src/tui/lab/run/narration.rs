@@ -34,7 +34,7 @@ pub(crate) struct KeyNarration {
 struct Told {
     explanation: Explanation,
     /// The description of the step that has the explanation's outcome.
-    account: StepDescription,
+    description: StepDescription,
 }
 
 /// How the run has come to its current step.
@@ -58,7 +58,7 @@ impl KeyNarration {
         let main = descriptions
             .iter()
             .position(|description| Some(description.step.number) == explanation.main_step);
-        let told = main.map(|main| Arc::new(Told { explanation, account: descriptions.remove(main) }));
+        let told = main.map(|main| Arc::new(Told { explanation, description: descriptions.remove(main) }));
         KeyNarration {
             start_moment,
             told,
@@ -94,7 +94,7 @@ impl KeyNarration {
     }
 
     pub fn description(&self) -> Option<&StepDescription> {
-        self.told.as_ref().map(|told| &told.account)
+        self.told.as_ref().map(|told| &told.description)
     }
 }
 
@@ -173,15 +173,15 @@ impl LabRun {
 
         if is_single_step && let Some(step) = history.last_step().filter(|step| !is_deliberate_drop(step)) {
             // The facts on the screen save a replay.
-            let scene = StepContext {
+            let context = StepContext {
                 history,
                 moment_before: from,
                 step,
                 safety_before: &shown.safety,
                 cluster_after: history.cluster(),
             };
-            let descriptions = vec![StepDescription::of(&scene)];
-            KeyNarration::new(from, Some((Explanation::of(&descriptions, &scene), descriptions)))
+            let descriptions = vec![StepDescription::of(&context)];
+            KeyNarration::new(from, Some((Explanation::of(&descriptions, &context), descriptions)))
         } else if let Some(phase) = self.phases.played.get(&cursor) {
             phase.narration.clone()
         } else if history.is_ancestor(from, cursor) {

@@ -159,12 +159,12 @@ fn separate_roles(mut setup: Setup, protocol: Option<&str>) -> Option<LabCommand
 
 /// Runs a `cluster` command. Without a protocol, it keeps the other settings.
 fn new_cluster(protocol: Option<&str>, nodes: usize, acceptors: Option<&str>) -> LabCommand {
-    let mut pairs = vec![("nodes".into(), nodes.to_string(), NO_COLUMN)];
-    pairs.extend(
+    let mut settings = vec![("nodes".into(), nodes.to_string(), NO_COLUMN)];
+    settings.extend(
         acceptors.map(|value| ("option".into(), format!("{}={value}", ACCEPTOR_COUNT.name), NO_COLUMN)),
     );
     let protocol = protocol.map(|name| (name.into(), NO_COLUMN));
-    LabCommand::Run(ScriptCommand::Cluster(ClusterCommand { protocol, settings: pairs }))
+    LabCommand::Run(ScriptCommand::Cluster(ClusterCommand { protocol, settings }))
 }
 
 /// The protocol that the menu for a new run names, and that the list of protocols opens at.

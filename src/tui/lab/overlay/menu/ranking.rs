@@ -165,7 +165,7 @@ fn line(item: &MenuItem) -> Option<&str> {
     match &item.command {
         UiCommand::LabCommand(LabCommand::RunText(line)) => Some(line),
         UiCommand::LabCommand(LabCommand::OpenPrompt { prefix, text: line }) if prefix == ":" => Some(line),
-        UiCommand::LabCommand(LabCommand::OpenPrompt { prefix, text: _ })
+        UiCommand::LabCommand(LabCommand::OpenPrompt { prefix, .. })
             if prefix.starts_with(options::SET_OPTION_PREFIX) =>
         {
             Some(prefix)

@@ -378,13 +378,13 @@ fn add_link(cx: PaneContext<'_>, link: &RelatedEvent, style: Style, rows: &mut T
         Relation::Effect => glyphs.arrow,
     };
     let description = match &link.step_description {
-        Some(account) => account.describe_changes(catalog),
+        Some(description) => description.describe_changes(catalog),
         None => describe::join_with_and(link.description.iter().map(|text| catalog.format(text)), catalog),
     };
-    let moment = if link.step_number == 0 {
+    let step = if link.step_number == 0 {
         catalog.get("pane.timeline-start").into()
     } else {
         link.step_number.to_string()
     };
-    rows.hanging_paragraph(&format!("{arrow} {moment} "), &description, style);
+    rows.hanging_paragraph(&format!("{arrow} {step} "), &description, style);
 }

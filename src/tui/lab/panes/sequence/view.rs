@@ -177,7 +177,7 @@ fn pending_row(cx: PaneContext<'_>, target: Target) -> Row {
     if let Some(flight) = flight {
         return Row::in_flight(flight, cx.run.facts(), cx.catalog);
     }
-    let node = if let Target::Timer { node, index: _ } = target { node } else { cx.selection.node };
+    let node = if let Target::Timer { node, .. } = target { node } else { cx.selection.node };
     let text = events::view::describe_timer(cx.run, target).map_or_default(|text| cx.catalog.format(&text));
     Row::pending(RowEvent::Node(node, NodeEvent::Timer), text, cx.run.facts())
 }
