@@ -244,8 +244,7 @@ impl Deck<'_> {
             slide.steps.clear();
         }
         // A later slide of this state has the answer.
-        self.lab.run.phases.pauses.clear();
-        slide::refresh(&mut self.lab, 0);
+        self.lab.change_run(|editor| editor.end_pauses());
     }
 
     /// Goes back over the steps that have no slide yet, and adds one for each of their phases.

@@ -128,13 +128,13 @@ fn of_lab(lab: &Lab) -> String {
     if session.setup().recording.is_some() {
         return TRACE.into();
     }
-    let end = lab.run.taken_back.link_end(session);
+    let end = lab.run.taken_back().link_end(session);
     // Exporting a long run would be slow.
     if session.history().depth(end) >= MAX_EVENTS {
         return LAST_LAB.into();
     }
     let script = session.script_of_path(end);
-    let captions = lab.run.phases.captions.as_ref();
+    let captions = lab.run.phases().captions.as_ref();
     let captions = captions.map_or_default(|captions| captions.to_comments_on(&session.history().path(end)));
 
     // A link without captions is better than none.
@@ -206,7 +206,9 @@ fn open_linked_run(state: &mut State, script: &str) -> Result<(), Diagnostic> {
         return Err(if may_be_cut_off() { cut_off } else { error });
     }
     let Some(lab) = state.screens.lab_mut() else { return Ok(()) };
-    lab.run.brought_run.take_if(|_| script.ends_with(WATCHED));
+    if script.ends_with(WATCHED) {
+        lab.run.set_brought_run(None);
+    }
     if matches!(lab.notice, Some(Notice::CommandFailed(CommandError::Invalid(_)))) && may_be_cut_off() {
         lab.refuse(cut_off);
     }

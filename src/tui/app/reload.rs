@@ -85,7 +85,7 @@ impl SavedTabState {
             state.screens.lab().and_then(OpenLab::of).map(OpenWork::Lab)
         };
 
-        let lab_after_lesson = state.screens.lab().filter(|lab| matches!(lab.run.mode, Mode::AfterLesson));
+        let lab_after_lesson = state.screens.lab().filter(|lab| matches!(lab.run.mode(), Mode::AfterLesson));
         let lab_after_lesson = lab_after_lesson.and_then(OpenLab::of);
         let unsaved =
             state.progress_store.as_ref().filter(|_| !is_stored).map(|store| store.progress().clone());
@@ -128,7 +128,7 @@ impl SavedTabState {
         if self.lab_after_lesson.is_some_and(|lab| lab.restore(state))
             && let Some(lab) = state.screens.lab_mut()
         {
-            lab.run.mode = Mode::AfterLesson;
+            lab.run.set_mode(Mode::AfterLesson);
         }
     }
 }
@@ -149,7 +149,7 @@ fn answered_cases(state: &State) -> Option<usize> {
 impl OpenLesson {
     fn of(state: &State, screen: &LessonScreen) -> OpenLesson {
         let lesson = screen.runner.lesson();
-        let lab_of_turn = state.screens.lab().filter(|lab| lab.run.mode.task().is_some());
+        let lab_of_turn = state.screens.lab().filter(|lab| lab.run.mode().task().is_some());
         OpenLesson {
             id: screen.id().into(),
             own_text: own_lesson::is_open(state).then(|| lesson.file.text().into()),
@@ -198,11 +198,11 @@ impl OpenLab {
     fn of(lab: &Lab) -> Option<OpenLab> {
         Some(OpenLab {
             journal: lab.run.journal.contents()?,
-            captions: lab.run.phases.captions.as_ref().map_or_default(|captions| captions.to_comments()),
+            captions: lab.run.phases().captions.as_ref().map_or_default(|captions| captions.to_comments()),
             own_run: lab.run.own_run(),
             is_opened_for_bug_demos: lab.is_opened_for_bug_demos(),
             purpose: SavedPurpose::of(lab),
-            taken_back: lab.run.taken_back.clone(),
+            taken_back: lab.run.taken_back().clone(),
         })
     }
 
@@ -218,8 +218,8 @@ impl OpenLab {
         let journal = Journal::continuing(&state.settings, self.journal);
         lab_host::open_with_journal(state, session, journal, None);
         let Some(lab) = state.screens.lab_mut() else { return false };
-        lab.run.brought_run = self.own_run;
-        lab.run.taken_back = self.taken_back;
+        lab.run.set_brought_run(self.own_run);
+        lab.run.restore_taken_back(self.taken_back);
         if self.is_opened_for_bug_demos {
             lab.bug_menu_protocols = lab_host::bug_menu_protocols();
         }

@@ -124,7 +124,7 @@ fn has_filter(state: &State) -> bool {
 fn in_lab(state: &State, key: KeyEvent) -> Option<Binding> {
     let lab = state.screens.lab()?;
     // After a task, `enter` continues like `space`, unless the learner has selected or opened something.
-    let is_done = lab.run.mode.is_task_solved() && lab.selection.event.is_none() && !lab.is_anything_open();
+    let is_done = lab.run.mode().is_task_solved() && lab.selection.event.is_none() && !lab.is_anything_open();
     if key.code == KeyCode::Enter && is_done {
         return bind("keys.go-on", UiCommand::LabCommand(LabCommand::ContinueLesson));
     }
@@ -152,14 +152,14 @@ fn in_lab(state: &State, key: KeyEvent) -> Option<Binding> {
 /// The label of `esc` in the lab, once nothing is open. It returns to where the lab was opened from.
 pub(super) fn leave_lab_label(state: &State, lab: &Lab) -> &'static str {
     match state.screens.below_lab() {
-        Screen::Lesson(_) if lab.run.mode.mission().is_some() && !lab.run.mode.has_open_goal() => {
+        Screen::Lesson(_) if lab.run.mode().mission().is_some() && !lab.run.mode().has_open_goal() => {
             "mission.continue"
         }
         Screen::Lesson(_) => "keys.to-lesson",
         // Closing returns to the practice case that the run belongs to.
         Screen::Practice(_) => "keys.close",
         Screen::Tradeoffs(_) => "tradeoffs.key-return",
-        _ if lab.run.mode.is_fact_check() => "article.key-return",
+        _ if lab.run.mode().is_fact_check() => "article.key-return",
         _ if lab.returns_to_bug_list() => "keys.return",
         _ => state.home.leave_lab_label_key(lab),
     }

@@ -73,9 +73,9 @@ impl Toolbar {
 /// Whether `esc` leads somewhere that neither Home nor the main button does.
 fn returns_elsewhere(state: &State) -> bool {
     match state.screens.below_help() {
-        Screen::Lab(lab) if lab.is_anything_open() || lab.run.mode.is_fact_check() => true,
+        Screen::Lab(lab) if lab.is_anything_open() || lab.run.mode().is_fact_check() => true,
         Screen::Lab(lab) => {
-            !lab.run.mode.is_task_solved() && !matches!(state.screens.below_lab(), Screen::Home)
+            !lab.run.mode().is_task_solved() && !matches!(state.screens.below_lab(), Screen::Home)
         }
         _ => false,
     }
@@ -90,7 +90,7 @@ fn back_and_forward(state: &State) -> Vec<Item> {
         Screen::Lesson(screen) => vec![back("←"), next_button(state, screen)],
         Screen::Practice(_) => vec![back("←"), main("space", "keys.go-on")],
         Screen::Lab(lab) => {
-            let forward = if lab.run.mode.is_task_solved() {
+            let forward = if lab.run.mode().is_task_solved() {
                 main("space", "keys.go-on")
             } else if lab.run.is_in_bug_demo() {
                 main("g", "keys.go-on")

@@ -31,8 +31,6 @@ pub(super) struct BugDemos {
     /// The index of the current run's.
     pub(super) current: Option<usize>,
     pub(super) trials: Vec<BugTrial>,
-    /// The bug from whose demo or trial `u` has last led back to the list.
-    pub last_left_bug: Option<&'static InjectedBug>,
 }
 
 #[derive(Debug)]

@@ -28,7 +28,7 @@ impl Lab {
 
     /// Runs the commands that begin a new run, and plays the others in a branch of it.
     pub(super) fn play_in_new_run(&mut self, setup: Vec<ScriptCommand>, commands: &[ScriptCommand]) {
-        if let Some(refusal) = self.run.mode.why_any_forbidden(&setup) {
+        if let Some(refusal) = self.run.mode().why_any_forbidden(&setup) {
             return self.refuse(refusal);
         }
 
@@ -47,7 +47,7 @@ impl Lab {
         notice_key: &'static str,
         record: impl FnOnce(&mut RunEditor<'_>) -> Result<FoundBranch, CommandError>,
     ) {
-        if let Some(refusal) = self.run.mode.why_any_forbidden(commands) {
+        if let Some(refusal) = self.run.mode().why_any_forbidden(commands) {
             return self.refuse(refusal);
         }
 

@@ -119,7 +119,7 @@ impl Advisor<'_> {
 
     /// The hint for the current state. The first case that applies decides.
     pub(crate) fn next_action_hint(&self) -> Option<UiText> {
-        if !self.run.mode.gives_advice() || self.run.shows_trace() {
+        if !self.run.mode().gives_advice() || self.run.shows_trace() {
             return None;
         }
         if self.is_playing {
@@ -231,7 +231,7 @@ impl Advisor<'_> {
 
     /// Says which of the user's recorded actions `→` will replay, and how to do something else.
     fn replay_hint(&self) -> Option<UiText> {
-        let situation = self.run.phases.situation.as_ref();
+        let situation = self.run.phases().situation.as_ref();
         let is_in_situation =
             situation.is_some_and(|situation| self.run.cache().moment < situation.script_ends_at);
         // A prepared situation does not give away what comes after its next step.

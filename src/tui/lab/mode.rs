@@ -54,10 +54,6 @@ impl Mode {
         if let Mode::Mission(_, status) = self { Some(status) } else { None }
     }
 
-    pub(crate) fn mission_mut(&mut self) -> Option<&mut MissionStatus> {
-        if let Mode::Mission(_, status) = self { Some(status) } else { None }
-    }
-
     pub(crate) fn title(&self) -> &[UiText] {
         if let Mode::Free { title } = self { title } else { &[] }
     }

@@ -58,7 +58,7 @@ impl Lab {
             self.close_sequence();
         } else if self.shows_comparison() && self.panes.focus() == Pane::InFlight {
             self.compare(None);
-            return !self.run.mode.is_opened_for_one_run();
+            return !self.run.mode().is_opened_for_one_run();
         } else if self.has_open_pane() {
             self.close_pane();
         } else if self.panes.has_inspector {

@@ -381,7 +381,7 @@ fn open_lab(state: &mut State) {
     let heading = UiText::plain("round.lab").with("node", mistake.learner_node);
     let mut lab = Lab::with_side_journal(session, &state.settings);
     lab.selection.choose_node(mistake.learner_node);
-    lab.run.mode = Mode::Free { title: vec![heading, mistake.answer.clone()] };
+    lab.run.set_mode(Mode::Free { title: vec![heading, mistake.answer.clone()] });
     lab.notice = Some(Notice::Info(UiText::plain("round.lab-keys")));
     state.screens.open(Screen::Lab(Box::new(lab)));
 }

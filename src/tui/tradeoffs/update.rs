@@ -105,9 +105,10 @@ fn open_lab_if_ready(state: &mut State) {
         screen.at_cursor().and_then(|moment| moment.run.lost_write_question(moment.lost_write()?, design));
 
     let mut lab = Lab::with_side_journal(session, &state.settings);
-    lab.run.question_about_opened_run =
-        why_lost.map(|question| (question, lab.run.session().history().len()));
-    lab.run.mode = Mode::FromTradeoffChart;
+    if let Some(question) = why_lost {
+        lab.run.offer_question(question);
+    }
+    lab.run.set_mode(Mode::FromTradeoffChart);
     lab.notice = Some(Notice::Info("tradeoffs.lab-keys".into()));
     state.screens.open(Screen::Lab(Box::new(lab)));
 }

@@ -50,7 +50,7 @@ pub fn open_with_bug_menu(state: &mut State, protocol: &str) {
     }
     open_session(state, session, election.err().map(Notice::CommandFailed));
     if let Some(lab) = state.screens.lab_mut() {
-        lab.run.brought_run = None;
+        lab.run.set_brought_run(None);
         lab.bug_menu_protocols = bug_menu_protocols();
     }
     perform(state, LabCommand::Menu(MenuKind::FeaturedBugs));
@@ -84,7 +84,7 @@ pub fn open_session(state: &mut State, session: Session, notice: Option<Notice>)
 pub(crate) fn continue_run(state: &mut State, run: ReopenedRun) {
     open_with_journal(state, run.session, run.journal, run.warning.map(Notice::Info));
     if let Some(lab) = state.screens.lab_mut() {
-        lab.run.taken_back = TakenBack::all_ahead(lab.run.session());
+        lab.run.restore_taken_back(TakenBack::all_ahead(lab.run.session()));
     }
 }
 
@@ -97,7 +97,7 @@ pub(crate) fn open_with_journal(
     let mut lab = Lab::new(session, journal);
     lab.notice = notice;
     if !lab.run.is_nonempty() {
-        lab.run.brought_run = None;
+        lab.run.set_brought_run(None);
     }
     state.screens.open(Screen::Lab(Box::new(lab)));
     restore_views(state);

@@ -42,9 +42,9 @@ impl SavedPurpose {
     pub fn of(lab: &Lab) -> SavedPurpose {
         let run = &lab.run;
         SavedPurpose {
-            is_trial: run.demos.trials.iter().any(|trial| trial.setup == *run.session().setup()),
+            is_trial: run.trial_of_run().is_some(),
             demo: run.demo_of_run().map(SavedDemo::of),
-            situation: run.phases.situation.map(SavedSituation::of),
+            situation: run.phases().situation.map(SavedSituation::of),
             comparison: match run.compared_run().map(|other| &other.kind) {
                 Some(OtherRun::SameFaults(variation)) => Some(*variation),
                 _ => None,
@@ -54,7 +54,7 @@ impl SavedPurpose {
 
     /// Gives the purpose back to a lab that has replayed the same commands.
     pub fn restore(self, lab: &mut Lab) {
-        lab.run.phases.situation = self.situation.and_then(SavedSituation::restore);
+        lab.run.set_situation(self.situation.and_then(SavedSituation::restore));
         if let Some(variation) = self.comparison {
             lab.compare(Some(OtherRun::SameFaults(variation)));
         }

@@ -128,7 +128,7 @@ impl Lab {
             && !self.run.is_in_bug_demo();
         if has_left_bug && self.is_opened_for_bug_demos() && !self.run.has_step_by_user() {
             self.notice = None;
-            self.run.demos.last_left_bug = bug;
+            self.last_left_bug = bug;
             self.commands.pending_action = Some(LabCommand::Menu(MenuKind::FeaturedBugs));
         }
     }

@@ -68,7 +68,7 @@ impl Lab {
     /// Opens the situation of a timer bug, or returns to its start. The correct run beside it has its own timers.
     fn open_beside_correct_run(&mut self, situation: &'static Situation) {
         self.pause();
-        match self.run.phases.situation.filter(|open| open.name == situation.name) {
+        match self.run.phases().situation.filter(|open| open.name == situation.name) {
             Some(open) => {
                 // The way through its end leaves any branch of the user's own.
                 self.run_command(ScriptCommand::Goto(open.script_ends_at));
@@ -148,7 +148,7 @@ impl Lab {
         demo_of: impl FnOnce(&Session) -> BugDemo,
     ) -> Result<(), CommandError> {
         let moves = history.commands_for(&history.path(history.cursor()), ScheduledEventStyle::Explicit);
-        let known = self.run.demos.opened.iter().find(|demo| demo.setup == *setup && demo.moves == moves);
+        let known = self.run.opened_demos().iter().find(|demo| demo.setup == *setup && demo.moves == moves);
         let known_end = known.map(|demo| (demo.run.clone(), demo.end));
 
         self.change_run(|editor| {

@@ -47,10 +47,7 @@ impl PhaseDeliveries {
 impl Lab {
     /// Selects what a move acts on, and returns the offer that names its keys.
     pub(super) fn prepare_move(&mut self, event: &Event, runner: &Runner) -> UiText {
-        let moment = self.run.session().history().cursor();
-        if let Some(mission) = self.run.mode.mission_mut() {
-            mission.offered_move = Some((moment, event.clone()));
-        }
+        self.run.note_hinted_move(event);
         let subject = self.subject_of(event);
         match subject {
             Some(node @ Target::Node(_)) => self.select(self.panes.focus(), Some(node)),

@@ -39,7 +39,7 @@ pub fn update_status(lab: &mut Lab, runner: &mut Runner, columns: u16) -> bool {
     let in_order = runner.mission_progress().map_or(0, |progress| progress.goals_reached);
     let status = status(runner, lab, columns);
     let has_advanced = runner.goals_reached() > reached_before;
-    let was_open = lab.run.mode.mission().is_some_and(|earlier| earlier.stage == MissionStage::InProgress);
+    let was_open = lab.run.mode().mission().is_some_and(|earlier| earlier.stage == MissionStage::InProgress);
 
     // The lab's advice on how to end a stall may lead away from the goal.
     lab.notice.take_if(|notice| matches!(notice, Notice::Stall(_)));
@@ -62,7 +62,7 @@ pub fn update_status(lab: &mut Lab, runner: &mut Runner, columns: u16) -> bool {
     }
 
     // An autoplayed move may also have returned with a reopened run, a replay or another branch.
-    let was_told = lab.run.mode.mission().is_some_and(|earlier| earlier.counts_played_move);
+    let was_told = lab.run.mode().mission().is_some_and(|earlier| earlier.counts_played_move);
     let has_new_ending =
         runner.mission_progress().is_some_and(|progress| progress.goals_kept_after_undo() > kept_before);
     if status.stage != MissionStage::Solved
@@ -80,7 +80,7 @@ pub fn update_status(lab: &mut Lab, runner: &mut Runner, columns: u16) -> bool {
         }
     }
 
-    lab.run.mode = Mode::Mission(Task::of(runner), status);
+    lab.run.set_mode(Mode::Mission(Task::of(runner), status));
     has_advanced
 }
 
@@ -103,7 +103,7 @@ fn status(runner: &Runner, lab: &Lab, columns: u16) -> MissionStatus {
 
     let cursor = lab.run.session().history().cursor();
     let is_diverted = runner.mission_progress().is_some_and(|progress| progress.goals_reached != current);
-    let diverted_earlier = lab.run.mode.mission().and_then(|earlier| earlier.diverted_at);
+    let diverted_earlier = lab.run.mode().mission().and_then(|earlier| earlier.diverted_at);
     let diverted_at = is_diverted.then(|| diverted_earlier.unwrap_or(cursor));
 
     let catalog = runner.language.catalog();
@@ -122,7 +122,7 @@ fn status(runner: &Runner, lab: &Lab, columns: u16) -> MissionStatus {
         counts_played_move: runner.would_win_without_credit(lab.run.session()),
         starts_afresh: runner.rewind_clears_autoplay(lab.run.session()),
         diverted_at,
-        offered_move: lab.run.mode.mission().and_then(|earlier| earlier.offered_move.clone()),
+        offered_move: lab.run.mode().mission().and_then(|earlier| earlier.offered_move.clone()),
     }
 }
 
@@ -180,7 +180,7 @@ pub(crate) fn play_phase(lab: &mut Lab, catalog: &MessageCatalog) {
     if lab.run.cache().moment == before
         && !lab.shows_refusal()
         && let Some(mission) =
-            lab.run.mode.mission().filter(|mission| mission.stage == MissionStage::InProgress)
+            lab.run.mode().mission().filter(|mission| mission.stage == MissionStage::InProgress)
     {
         let text = catalog.fill("mission.idle", &[("text", mission.goal_text.clone().into())]);
         lab.notice = Some(Notice::GoalHint(text));

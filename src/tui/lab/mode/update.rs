@@ -16,7 +16,7 @@ impl Lab {
         runner: &mut Runner,
         language: Language,
     ) -> Option<LabOutcome> {
-        match (&self.run.mode, command) {
+        match (self.run.mode(), command) {
             (Mode::Exercise(_), LabCommand::ContinueLesson) => {
                 return Some(LabOutcome::PerformOnLessonPage(UiCommand::Continue));
             }

@@ -105,7 +105,7 @@ fn assign_digits(items: &mut [MenuItem]) {
 fn preselected(kind: MenuKind, items: &[MenuItem], lab: &Lab) -> Option<usize> {
     match kind {
         MenuKind::Compare => items.iter().position(|item| item.checked),
-        MenuKind::FeaturedBugs => bugs::next_featured_index(&lab.run),
+        MenuKind::FeaturedBugs => bugs::next_featured_index(&lab.run, lab.last_left_bug),
         MenuKind::Network => lab.menu_index_of_hinted_move(items),
         MenuKind::ClusterSize => Some(lab.run.facts().nodes.len() - 1),
         MenuKind::Protocol => {
@@ -175,7 +175,7 @@ impl Menu {
             assign_digits(&mut items);
         }
 
-        let offers_lessons = kind == MenuKind::Palette && lab.run.mode.allows_other_runs();
+        let offers_lessons = kind == MenuKind::Palette && lab.run.mode().allows_other_runs();
         let mut menu = Menu {
             kind,
             selected: preselected(kind, &items, lab).unwrap_or(0),

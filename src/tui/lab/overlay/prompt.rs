@@ -122,7 +122,7 @@ impl Prompt {
             offered: run.request_recipient(selection.node),
             is_selected_up: selection.is_node_up(run),
             // The goals of a mission depend on which node is asked.
-            prefers_selected: run.mode.mission().is_some()
+            prefers_selected: run.mode().mission().is_some()
                 && selection.has_just_selected_node(run)
                 && selection.is_node_up(run),
             rejection: selection.request_rejection_key(run),

@@ -30,7 +30,7 @@ pub(crate) fn history_pages(run: &LabRun) -> impl Iterator<Item = &'static str> 
 pub(crate) fn other_pages(run: &LabRun, panes: &Panes) -> Vec<Page> {
     let is_allowed = |pane: &Pane| match pane {
         Pane::Verdicts => verdicts::check_applicable(run).is_ok(),
-        Pane::Outlook => run.mode.allows_searches_and_bugs(),
+        Pane::Outlook => run.mode().allows_searches_and_bugs(),
         _ => true,
     };
 

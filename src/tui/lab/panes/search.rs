@@ -47,7 +47,7 @@ impl SearchTask {
 
     /// Starts to search from the current step for a state in which a typed condition holds.
     pub fn start(text: &str, run: &LabRun) -> Result<SearchTask, Diagnostic> {
-        if !run.mode.allows_searches_and_bugs() {
+        if !run.mode().allows_searches_and_bugs() {
             return Err(Diagnostic::from_key("mission.off"));
         }
 

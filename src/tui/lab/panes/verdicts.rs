@@ -74,7 +74,7 @@ pub struct Verdicts {
 /// Fails if verdicts would give away a secret, leave a lesson's task, or describe something other than this run.
 pub fn check_applicable(run: &LabRun) -> Result<(), UiText> {
     let is_special = run.facts().config.hides_bugs
-        || !run.mode.allows_other_runs()
+        || !run.mode().allows_other_runs()
         || run.session().setup().recording.is_some();
     if is_special {
         return Err(UiText::plain("algorithm.no-verdicts"));

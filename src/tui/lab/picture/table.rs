@@ -154,7 +154,7 @@ pub(crate) fn draw(
 
     let whole = TableView::new(table);
     let mut next_mark = UiText::plain(whole.next_index_label_key.to_string());
-    run.mode.reword_without_hidden_fields(&mut next_mark);
+    run.mode().reword_without_hidden_fields(&mut next_mark);
 
     let view = TableView {
         next_index_label_key: &next_mark.key,

@@ -78,7 +78,7 @@ impl Lab {
         }
 
         // The heartbeats that `→` has skipped on the way to its phase take no time.
-        let phase = self.run.phases.played.get(&history.cursor());
+        let phase = self.run.phases().played.get(&history.cursor());
         let skipped = phase.map_or(0, |phase| moments.len().saturating_sub(phase.steps.len()));
         let steps = schedule(&moments, skipped);
 

@@ -219,7 +219,7 @@ impl LabRun {
     }
 
     /// Shows these captions, with their pauses.
-    pub(crate) fn replace_captions(&mut self, captions: Option<Arc<Captions>>) {
+    pub(super) fn replace_captions(&mut self, captions: Option<Arc<Captions>>) {
         let passages = captions.iter().flat_map(|captions| &captions.passages);
         self.pause_at(passages.filter(|passage| passage.is_pause).map(|passage| passage.last));
         self.phases.captions = captions;

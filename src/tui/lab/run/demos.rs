@@ -34,6 +34,10 @@ impl LabRun {
         self.demos.current = self.demos.opened.iter().position(|demo| demo.run == run);
     }
 
+    pub(crate) fn opened_demos(&self) -> &[BugDemo] {
+        &self.demos.opened
+    }
+
     /// The demo in the current run, wherever the user is.
     pub(crate) fn demo_of_run(&self) -> Option<&BugDemo> {
         let demo = self.demos.opened.get(self.demos.current?)?;
@@ -118,16 +122,20 @@ impl LabRun {
         (is_at_end && self.shown_violation().is_some()).then(|| "phase.violated".into())
     }
 
+    /// The trial as which the current run has begun.
+    pub(crate) fn trial_of_run(&self) -> Option<&BugTrial> {
+        self.demos.trials.iter().find(|trial| trial.setup == *self.session.setup())
+    }
+
     /// The trial that the current run is, until the user fixes its bug or adds another.
     pub(crate) fn bug_trial(&self) -> Option<&BugTrial> {
-        let trial = self.demos.trials.iter().find(|trial| trial.setup == *self.session.setup())?;
+        let trial = self.trial_of_run()?;
         // The demo of a timer bug is the same run, beside a correct one.
         let is_demo = self.compared_run.is_some() && self.timer_bug_situation().is_some();
         (trial.setup.injected_bugs == self.facts.injected_bugs && !is_demo).then_some(trial)
     }
 
     pub(crate) fn has_played_bug_trial(&self) -> bool {
-        let is_trial = self.demos.trials.iter().any(|trial| trial.setup == *self.session.setup());
-        is_trial && self.has_step_by_user()
+        self.trial_of_run().is_some() && self.has_step_by_user()
     }
 }

@@ -207,6 +207,7 @@ impl<'a> RunEditor<'a> {
     /// Makes the run of another session the current one.
     pub(crate) fn adopt_runs_of(&mut self, other: Session) -> Result<(), Diagnostic> {
         self.session_mut().add_runs_of(other)?;
+        self.run.brought_run = Some(self.run.session.run_name());
         self.run.journal.start_again(&self.run.session.script_with_blank_runs());
         Ok(())
     }
@@ -216,6 +217,13 @@ impl<'a> RunEditor<'a> {
         self.run.mode = Mode::Exercise(task);
         self.run.reword_for_task();
         self.outdated.overview = true;
+    }
+
+    /// Shows the verdicts again wherever a script has paused for a question.
+    #[cfg(feature = "terminal")]
+    pub(crate) fn end_pauses(&mut self) {
+        self.run.phases.pauses.clear();
+        self.refresh();
     }
 
     /// Makes the following lines typed ones, even if they follow a stored script.

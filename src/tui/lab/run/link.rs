@@ -55,6 +55,15 @@ impl TakenBack {
 }
 
 impl LabRun {
+    pub(crate) fn taken_back(&self) -> &TakenBack {
+        &self.taken_back
+    }
+
+    /// For a run that has been replayed from a journal.
+    pub(crate) fn restore_taken_back(&mut self, taken_back: TakenBack) {
+        self.taken_back = taken_back;
+    }
+
     /// Notes that `u` has led here from the step with this [id](LabRun::step_id). Undoing `←` takes no step back.
     pub(crate) fn note_undo_from(&mut self, (left, generation): (MomentId, usize)) {
         let history = self.session.history();

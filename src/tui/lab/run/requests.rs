@@ -2,6 +2,7 @@
 
 use super::LabRun;
 use crate::model::{Event, NodeFacts, NodeId, RequestStatus};
+use crate::tui::lab::mode::Mode;
 
 /// How long the automatic client waits for a confirmation before it sends its next write, in virtual milliseconds.
 const PATIENCE_MS: u64 = 300;
@@ -87,6 +88,12 @@ impl LabRun {
         let is_recent = self.facts.time < last.made_at.time + PATIENCE_MS;
         let can_wait = self.session.cluster().next_event().is_some();
         last.node == server && !is_confirmed && is_recent && can_wait
+    }
+
+    pub(crate) fn note_hinted_move(&mut self, event: &Event) {
+        if let Mode::Mission(_, status) = &mut self.mode {
+            status.offered_move = Some((self.session.history().cursor(), event.clone()));
+        }
     }
 
     /// The move that a hint has offered in this state.

@@ -79,7 +79,7 @@ pub(super) fn break_rule(state: &mut State) {
     match protocol.map(Setup::new).and_then(Session::new) {
         Ok(session) => {
             let mut lab = Lab::with_side_journal(session, &state.settings);
-            lab.run.mode = Mode::AfterLesson;
+            lab.run.set_mode(Mode::AfterLesson);
             lab.keeping_resumable_run(|lab| lab.play_bug_demo(bug));
             state.screens.open(Screen::Lab(Box::new(lab)));
         }
@@ -91,7 +91,7 @@ pub(super) fn break_rule(state: &mut State) {
 pub(super) fn compare_protocols(state: &mut State) {
     match Lab::with_raft_beside_multi_paxos(&state.settings) {
         Ok(mut lab) => {
-            lab.run.mode = Mode::AfterLesson;
+            lab.run.set_mode(Mode::AfterLesson);
             state.screens.open(Screen::Lab(Box::new(lab)));
         }
         Err(error) => state.notice = Some(error.message),

@@ -502,7 +502,7 @@ fn watch(run: Run) -> (Trace, Vec<Shown>) {
         if lab.run.cache().moment == start {
             break;
         }
-        let Some(phase) = lab.run.phases.played.get(&lab.run.cache().moment) else { continue };
+        let Some(phase) = lab.run.phases().played.get(&lab.run.cache().moment) else { continue };
         let to = lab.run.facts().step as usize;
         all.push(Shown { before_key, from: to - phase.steps.len(), to, texts: lab.run.explanation_texts() });
     }

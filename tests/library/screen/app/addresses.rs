@@ -33,7 +33,7 @@ fn a_reload_stays_in_a_mission_and_keeps_the_place_in_the_course() {
         press(&mut state, "tab");
         state = reload(&state, &folder);
 
-        assert!(state.screens.lab().unwrap().run.mode.mission().is_some(), "{page}");
+        assert!(state.screens.lab().unwrap().run.mode().mission().is_some(), "{page}");
         assert_eq!(address::to_share(&state).unwrap(), page);
         assert_eq!(progress(&state).latest.as_deref(), Some("one-server"));
         assert!(progress(&state).lessons.get(&mission.lesson.id).is_none_or(|record| record.task.is_none()));

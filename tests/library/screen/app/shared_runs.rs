@@ -170,7 +170,7 @@ fn purpose(app: &App) -> String {
             demo.subject.violated_guarantee,
         )
     });
-    format!("{demo:?} {:?} {:?}\n{}", run.phases.situation, run.mode, run.session().script())
+    format!("{demo:?} {:?} {:?}\n{}", run.phases().situation, run.mode(), run.session().script())
 }
 
 fn header(app: &mut App) -> Vec<String> {

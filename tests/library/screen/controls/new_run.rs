@@ -73,7 +73,7 @@ fn a_log_repair_stops_at_each_rejection_retry_and_deletion() {
     // The second time, nothing is recorded.
     for is_live in [false, true] {
         if is_live {
-            let start = lab(&app).run.phases.situation.as_ref().unwrap().learner_joins_at;
+            let start = lab(&app).run.phases().situation.as_ref().unwrap().learner_joins_at;
             press(&mut app, &format!("`:goto {start}` enter `:branch live` enter"));
             assert!(!lab(&app).run.session().history().has_future());
         }

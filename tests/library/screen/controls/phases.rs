@@ -31,7 +31,7 @@ fn check_phase(app: &mut App, context: &str) {
     if to == from {
         return;
     }
-    let steps = &lab(app).run.phases.played[&to].steps;
+    let steps = &lab(app).run.phases().played[&to].steps;
     let arrived: Vec<_> = steps.iter().filter_map(|step| step.message.clone()).collect();
     if let Some(first) = arrived.first() {
         // Its own replies arrive only if they are the last messages, and lead to nothing.

@@ -37,7 +37,7 @@ fn is_all_ticked(state: &State) -> bool {
 #[track_caller]
 fn loses(state: &mut State, keys: &str) -> bool {
     let seen = after(state, keys);
-    let stage = state.screens.lab().and_then(|lab| lab.run.mode.mission()).map(|mission| mission.stage);
+    let stage = state.screens.lab().and_then(|lab| lab.run.mode().mission()).map(|mission| mission.stage);
     let is_lost = seen.contains(LOSS) || stage == Some(MissionStage::GoalMissed);
 
     assert_eq!(is_all_ticked(state), page(state).is_task_solved(), "{seen}");
@@ -92,7 +92,7 @@ impl Learner {
 
         if let Some(lab) = self.state.screens.lab() {
             names.extend(
-                lab.run.mode.mission().unwrap().goal_text.split('`').skip(1).step_by(2).map(String::from),
+                lab.run.mode().mission().unwrap().goal_text.split('`').skip(1).step_by(2).map(String::from),
             );
         } else {
             let blocks = page(&self.state).runner.page_items().into_iter().flat_map(|item| item.blocks);

@@ -56,7 +56,7 @@ fn has_credit(app: &App, task: &str) -> bool {
 }
 
 fn stage(app: &App) -> MissionStage {
-    lab(app).run.mode.mission().unwrap().stage
+    lab(app).run.mode().mission().unwrap().stage
 }
 
 /// Presses `H`, waits for the answer, and returns the catalog key of the offer that the screen then shows in full.

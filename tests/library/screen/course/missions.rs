@@ -68,7 +68,7 @@ fn holding_space_or_the_arrow_solves_no_mission() {
         for keys in [format!("space*{}", by_tier(25, 300)), format!("→*{}", by_tier(6, 40))] {
             let mut app = open(&mission.task, Language::En);
             press(&mut app, &keys);
-            assert!(lab(&app).run.mode.mission().is_some() && !is_solved(&app), "{}", mission.task);
+            assert!(lab(&app).run.mode().mission().is_some() && !is_solved(&app), "{}", mission.task);
         }
     }
 }

@@ -162,7 +162,7 @@ fn the_duel_is_not_lost_by_selecting_the_rival() {
         play(&mut state, "↓");
     }
     play(&mut state, "→");
-    assert_eq!(state.screens.lab().unwrap().run.mode.mission().unwrap().stage, MissionStage::InProgress);
+    assert_eq!(state.screens.lab().unwrap().run.mode().mission().unwrap().stage, MissionStage::InProgress);
 }
 
 /// The rows of the messages in one round of `↓`, from the first message on. Scrolled pictures are skipped.

@@ -235,7 +235,7 @@ fn refusals_are_told(frame: &Frame<'_>) -> Verdict {
         Some(Notice::Info(text)) => text.key.starts_with("notice.undone"),
         _ => false,
     };
-    let phase = frame.lab.run.phases.played.get(&frame.lab.run.cache().moment).filter(|_| has_count);
+    let phase = frame.lab.run.phases().played.get(&frame.lab.run.cache().moment).filter(|_| has_count);
     let is_counted = |raw: &RawStep| phase.is_some_and(|phase| raw.step.number < phase.steps[0].number);
     each(refusals, |raw| is_counted(raw) || sentences.iter().any(|text| tells_of(raw, text, frame)))
 }

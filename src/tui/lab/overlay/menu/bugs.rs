@@ -38,10 +38,10 @@ pub fn featured(run: &LabRun) -> Vec<MenuItem> {
 }
 
 /// The index of the featured bug after that of the demo, or else of the one that the user has left.
-pub fn next_featured_index(run: &LabRun) -> Option<usize> {
+pub fn next_featured_index(run: &LabRun, last_left: Option<&InjectedBug>) -> Option<usize> {
     let bugs = || featured::of(run.facts().profile).map(|featured| featured.bug);
     if !run.is_in_bug_demo() {
-        return bugs().position(|bug| Some(bug) == run.demos.last_left_bug);
+        return bugs().position(|bug| Some(bug) == last_left);
     }
     Some((current_featured_index(run)? + 1) % bugs().count())
 }

@@ -80,7 +80,7 @@ fn loss_item(run: &LabRun) -> MenuItem {
 
 /// The item for a command. It is disabled if the lesson forbids the command.
 fn command_item(run: &LabRun, label: UiText, about: UiText, command: ScriptCommand) -> MenuItem {
-    match run.mode.why_forbidden(&command) {
+    match run.mode().why_forbidden(&command) {
         Some(reason) => {
             MenuItem { disabled: true, ..item(label, LabCommand::Refuse(reason)).described(about) }
         }

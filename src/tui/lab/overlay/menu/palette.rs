@@ -51,7 +51,7 @@ pub fn search_only_items(lab: &Lab) -> Vec<MenuItem> {
     items.extend(history_views(lab.run.facts().profile).map(|view| printed_view_item(&lab.panes, view)));
 
     items.extend(questions::all(&lab.run, &lab.selection));
-    if lab.run.mode.why_forbidden(&ScriptCommand::Reset).is_none() {
+    if lab.run.mode().why_forbidden(&ScriptCommand::Reset).is_none() {
         items.extend(cluster_sizes(&lab.run));
         items.extend(options::items(&lab.run));
         items.extend(situations::all().map(|situation| situation_item(&lab.run, situation)));
@@ -119,7 +119,7 @@ fn is_allowed(lab: &Lab, choice: &Suggestion) -> bool {
     let line = format!("{}{}", choice.text, if needs_argument { " 1" } else { "" });
 
     let Ok(Some(command)) = parse::parse(&line, &lab.run.session().grammar()) else { return true };
-    lab.run.mode.why_forbidden(&command).is_none()
+    lab.run.mode().why_forbidden(&command).is_none()
 }
 
 /// The item for a script command. One that needs more arguments opens the prompt.

@@ -10,11 +10,8 @@ use crate::tui::lab::selection::Selection;
 
 /// The few questions that matter most now, and the way to all others.
 pub fn offered(run: &LabRun, selection: &Selection) -> Vec<MenuItem> {
-    let history = run.session().history();
     let mut questions = survey(run, selection).offered();
-    if let Some((opening, moments)) = &run.question_about_opened_run
-        && *moments == history.len()
-    {
+    if let Some(opening) = run.offered_question() {
         questions.insert(0, opening.clone());
         questions.truncate(question::MAX_OFFERED);
     }

@@ -15,7 +15,7 @@ pub fn act_on_selected_row(pane: &AlgorithmPane, run: &LabRun, panes: &Panes) ->
 
 /// Offers the featured bugs. In the algorithm, and in a lesson's task, goes to a line that a bug can change.
 pub fn offer_bugs(run: &LabRun, panes: &Panes) -> ActionResult {
-    let action = if panes.side_pane() == Some(Pane::Algorithm) || !run.mode.allows_other_runs() {
+    let action = if panes.side_pane() == Some(Pane::Algorithm) || !run.mode().allows_other_runs() {
         LabCommand::Algorithm(AlgorithmCommand::NextLineWithBug)
     } else {
         LabCommand::Menu(MenuKind::FeaturedBugs)

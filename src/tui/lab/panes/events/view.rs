@@ -82,7 +82,7 @@ pub(crate) fn describe_timer(run: &LabRun, target: Target) -> Option<UiText> {
     let time = due.saturating_sub(run.facts().time);
     let key = match timer.is_heartbeat {
         // `→` does not wait for it, so its time would stand still.
-        true if run.phases.idle_at == Some(run.cache().moment) => "lab.idle-heartbeat",
+        true if run.phases().idle_at == Some(run.cache().moment) => "lab.idle-heartbeat",
         true => "lab.heartbeat",
         false => "lab.timer",
     };

@@ -193,7 +193,7 @@ fn spaced(text: &str, catalog: &MessageCatalog) -> String {
 fn start_advice(cx: PaneContext<'_>) -> String {
     let next_node = cx.run.node_of_next_step(cx.selection.node);
     // In a mission, no request is sent unasked.
-    if cx.run.mode.mission().is_some() && next_node.is_none() {
+    if cx.run.mode().mission().is_some() && next_node.is_none() {
         return cx.catalog.get("mission.start").into();
     }
 
@@ -265,7 +265,7 @@ fn source(statement: &Statement, next: Option<&Statement>, cx: PaneContext<'_>) 
 /// What a step that has not happened yet would do, in one sentence.
 pub fn predicted_outcome(step: &Step, after: &dyn Simulation, cx: PaneContext<'_>) -> String {
     let mut summary = StepDescription::of_preview(cx.run.session().history(), step, after).summary_sentence();
-    cx.run.mode.reword_without_hidden_fields(&mut summary.text);
+    cx.run.mode().reword_without_hidden_fields(&mut summary.text);
     summary.render(cx.catalog)
 }
 

@@ -69,7 +69,7 @@ impl Player {
     }
 
     pub fn stage(&self) -> Option<MissionStage> {
-        Some(self.state.screens.lab()?.run.mode.mission()?.stage)
+        Some(self.state.screens.lab()?.run.mode().mission()?.stage)
     }
 
     /// The learner's moves in the current task.

@@ -113,7 +113,7 @@ pub(super) fn follow_by_hand(app: &mut App, patience: Patience, place: &str) -> 
         if is_solved(app) {
             return moves;
         }
-        let goal = lab(app).run.mode.mission().unwrap().goal_text.clone();
+        let goal = lab(app).run.mode().mission().unwrap().goal_text.clone();
         let must_go_back = stage(app) != MissionStage::InProgress;
         let Some(offer) = ask(app) else {
             assert!(matches!(lab(app).notice, Some(Notice::GoalHint(_))), "{place}\n{}", screen(app, NORMAL));
