@@ -65,7 +65,7 @@ pub(super) fn read_span<'a>(
     let (time, format) = read_time(word, "linearizable.start")?;
     if is_one_of(duration, &NO_REPLY) {
         let stamp = if stamp == Stamp::End { Stamp::EndAlone } else { stamp };
-        return Ok(OperationTimes { start: time, end: None, format, recorded_end_point: stamp });
+        return Ok(OperationTimes { start: time, end: None, format, stamp });
     }
 
     let length = read_duration(duration, units).map_err(|problem| Problem { source: duration, ..problem })?;
@@ -73,7 +73,7 @@ pub(super) fn read_span<'a>(
         Stamp::Start => (time, time.plus(length)),
         Stamp::End | Stamp::EndAlone => (time.minus(length), time),
     };
-    Ok(OperationTimes { start, end: Some(end), format, recorded_end_point: stamp })
+    Ok(OperationTimes { start, end: Some(end), format, stamp })
 }
 
 /// Reads a duration in the unit of the stamp.

@@ -196,18 +196,18 @@ pub(super) struct OperationTimes {
     pub start: ExactTime,
     pub end: Option<ExactTime>,
     pub format: TimeFormat,
-    pub recorded_end_point: Stamp,
+    pub stamp: Stamp,
 }
 
 impl OperationTimes {
     /// The time that its [`Stamp`] names.
     pub(super) fn stamped_time(&self) -> ExactTime {
-        self.end.filter(|_| self.recorded_end_point == Stamp::End).unwrap_or(self.start)
+        self.end.filter(|_| self.stamp == Stamp::End).unwrap_or(self.start)
     }
 
     /// Whether only the time is known at which the call ended or the client gave up. The start then holds that time.
     pub(super) fn lacks_start(&self) -> bool {
-        self.recorded_end_point == Stamp::EndAlone
+        self.stamp == Stamp::EndAlone
     }
 
     /// Whether one of its times has only minutes and seconds.
@@ -315,7 +315,7 @@ fn split_time(text: &str) -> Option<(&str, &str)> {
 pub(super) fn read_span<'a>(start_word: &'a str, end_word: &'a str) -> Parsed<'a, OperationTimes> {
     let (start, format) = read_time(start_word, "linearizable.start")?;
     if is_one_of(end_word, &NO_REPLY) {
-        return Ok(OperationTimes { start, end: None, format, recorded_end_point: Stamp::Start });
+        return Ok(OperationTimes { start, end: None, format, stamp: Stamp::Start });
     }
 
     let (end, end_clock) = read_time(end_word, "linearizable.end")?;
@@ -323,7 +323,7 @@ pub(super) fn read_span<'a>(start_word: &'a str, end_word: &'a str) -> Parsed<'a
         return Err(Problem { message_key: "linearizable.mixed-times", source: end_word });
     }
 
-    let mut span = OperationTimes { start, end: Some(end), format, recorded_end_point: Stamp::Start };
+    let mut span = OperationTimes { start, end: Some(end), format, stamp: Stamp::Start };
     if span.lacks_hours() {
         span.reread_as_minutes();
     }
