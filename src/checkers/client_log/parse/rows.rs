@@ -18,13 +18,18 @@ use crate::model::linearizability::operation::Operation;
 use crate::model::lookalike::fold_char;
 use unicode_width::UnicodeWidthChar;
 
-/// The operations of one client.
-pub(super) enum Row {
+/// How a history is laid out. The notations cannot be mixed, because their times cannot be compared.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Notation {
+    OnePerLine,
     /// A drawing, in which columns are times.
-    Bars(Vec<Operation>),
+    Bars,
     /// A list without times, in which positions stand in for them.
-    Sequence(Vec<Operation>),
+    Sequence,
 }
+
+/// The operations of one client, and how they are written.
+type Row = (Notation, Vec<Operation>);
 
 fn is_stroke(ch: char) -> bool {
     matches!(fold_char(ch), '-' | '_' | '=' | '╌' | '~')
@@ -61,7 +66,7 @@ pub(super) fn read<'a>(line: &'a str, text: &str, above: &[Operation]) -> Parsed
     let first_char = body.trim_start_matches(is_space).chars().next();
 
     if first_char.is_some_and(opens_bar) {
-        return Ok(Some(Row::Bars(read_bars(line, offset(line, body), &client)?)));
+        return Ok(Some((Notation::Bars, read_bars(line, offset(line, body), &client)?)));
     }
     if begins_with_line(body) {
         return Err(Problem {
@@ -80,7 +85,7 @@ pub(super) fn read<'a>(line: &'a str, text: &str, above: &[Operation]) -> Parsed
     // A row may continue an earlier one.
     let previous = above.iter().rfind(|operation| operation.client == client);
     let first_position = previous.map_or(0, |operation| operation.start + 1);
-    Ok(Some(Row::Sequence(read_sequence(body, &client, first_position)?)))
+    Ok(Some((Notation::Sequence, read_sequence(body, &client, first_position)?)))
 }
 
 /// The times that end a row, as in `A: write 8 0-20`, where they would be taken for a value.
