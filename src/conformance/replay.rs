@@ -41,6 +41,11 @@ impl IrregularStep {
         self.reasons.first().filter(|reason| reason.bug.is_some())
     }
 
+    /// The broken rule, if a missing line could explain the step as well.
+    pub(crate) fn suspicion(&self) -> Option<&Reason> {
+        self.broken_rule().filter(|reason| reason.bug == Some(&SUSPECTED_VIOLATION))
+    }
+
     pub(crate) fn is_wrong_restart(&self) -> bool {
         self.broken_rule().is_some_and(|reason| reason.rule.name == rules::RESTART.name)
     }
