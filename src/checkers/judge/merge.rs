@@ -9,8 +9,7 @@
 
 use super::clock_alignment::ClockShifts;
 use super::file::{JsonLine, LineOrder, LineProblem, TraceFile};
-use crate::catalog::{TraceReader, parse_line};
-use crate::conformance::{LinePreview, Location, WrappingClock};
+use crate::conformance::{LinePreview, Location, TraceReader, WrappingClock, parse_line};
 use crate::util::threads::{for_each_parallel, thread_count};
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
@@ -42,10 +41,7 @@ pub(super) fn read_merged(
     for_each_parallel(&mut thread_states, 0..threads, |(), _| parse_chunks(&queue));
 
     let queue = queue.into_inner().unwrap_or_else(PoisonError::into_inner);
-    match queue.lines.error {
-        Some(note) => Err(note),
-        None => Ok(()),
-    }
+    queue.lines.error.map_or(Ok(()), Err)
 }
 
 /// What the parsing threads share.

@@ -5,8 +5,7 @@
 //! that caused it, so it is charged to the latest group of steps whose risk fits. A *finding* is a problem that no
 //! single step shows, such as a stuck node.
 
-use crate::catalog::{Finding, IrregularStep};
-use crate::conformance::is_about_elections;
+use crate::conformance::{Finding, IrregularStep, is_about_elections};
 use crate::model::{Profile, Risk, Violation};
 use std::cmp::Reverse;
 

@@ -1,6 +1,5 @@
 //! Tests that `synod try` and `synod judge` give the same verdict on each step of every variant of the Python Raft.
 
-use crate::catalog::{Replay, TraceReader};
 use crate::checkers::grader::cases::{self, TestCase};
 use crate::checkers::grader::recording::RecordingProgram;
 use crate::checkers::grader::server_under_test::ServerUnderTest;
@@ -8,6 +7,7 @@ use crate::checkers::grader::tests::{
     AllCases, CORRECT_RAFTS, PythonServer, WRONG_RAFTS, fixture, has_python,
 };
 use crate::checkers::grader::{extra_fields, levels};
+use crate::conformance::{Replay, TraceReader};
 use crate::model::{ExternalProgram, Reason, Risk};
 use crate::protocol::raft::{Raft, Role};
 use crate::sim::Step;
