@@ -178,13 +178,12 @@ impl Recording {
             return None;
         }
 
-        let state = RecordedState::of(before);
-        if !self.has_peer_indexes {
-            return Some(state);
+        let mut state = RecordedState::of(before);
+        if self.has_peer_indexes {
+            state.next_index = Some(Box::new(before.next_index));
+            state.match_index = Some(Box::new(before.match_index));
         }
-        let next_index = Box::new(before.next_index);
-        let match_index = Box::new(before.match_index);
-        Some(state.with_peer_indexes(Some(next_index), Some(match_index)))
+        Some(state)
     }
 
     /// The fields that a missing line may have changed, and that no line has recorded since.
@@ -260,10 +259,10 @@ impl Raft {
         if let Some(votes) = state.votes {
             self.votes_granted = votes;
         }
-        if let Some(next_index) = state.next_index() {
+        if let Some(next_index) = state.next_index.as_deref() {
             self.next_index = *next_index;
         }
-        if let Some(match_index) = state.match_index() {
+        if let Some(match_index) = state.match_index.as_deref() {
             self.match_index = *match_index;
         }
     }

@@ -100,7 +100,7 @@ pub(super) fn compare(
 /// unexpectedly. The reasons that this adds to `out` tell the liveness monitor that a commit was due.
 fn commit_late(event: &Event, state: Option<&RecordedState>, leader: &mut Raft, out: &mut Out) {
     if matches!(event, Event::SpontaneousStep(_)) {
-        if let Some(match_index) = state.and_then(RecordedState::match_index) {
+        if let Some(match_index) = state.and_then(|state| state.match_index.as_deref()) {
             leader.match_index = *match_index;
         }
         leader.advance_commit(out);
@@ -136,7 +136,7 @@ impl<'a> StepComparison<'a> {
             records_sent_replies: recording.evidence.has_sends(),
             infers_match_index: step.infers_match_index,
             knows_all_votes: may_count_votes && recording.evidence.has_vote_deliveries(),
-            knows_acknowledgments: recording.has_messages || recorded_after.match_index().is_some(),
+            knows_acknowledgments: recording.has_messages || recorded_after.match_index.is_some(),
             last_applied: step.last_applied(),
             snapshot_index: step.snapshot,
             has_new_snapshot: step.has_new_snapshot,

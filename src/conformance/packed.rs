@@ -26,13 +26,13 @@ pub(crate) struct PackedState {
 
 impl PackedState {
     pub fn new(state: RecordedState) -> PackedState {
-        let next_index_peers = state.next_index().map(peers_in);
-        let match_index_peers = state.match_index().map(peers_in);
+        let next_index_peers = state.next_index.as_deref().map(peers_in);
+        let match_index_peers = state.match_index.as_deref().map(peers_in);
 
         // With the exact capacity, the vector becomes a slice without being copied.
         let count = next_index_peers.unwrap_or_default().len() + match_index_peers.unwrap_or_default().len();
         let mut indexes = Vec::with_capacity(count);
-        for per_node in [state.next_index(), state.match_index()].into_iter().flatten() {
+        for per_node in state.next_index.iter().chain(&state.match_index) {
             indexes.extend(per_node.iter().map(|(_, index)| index));
         }
 
@@ -49,8 +49,7 @@ impl PackedState {
 
         let PackedState { role, term, vote, commit, votes, .. } = *self;
         let log = self.log.clone();
-        let state = RecordedState { role, term, vote, log, commit, votes, ..RecordedState::default() };
-        state.with_peer_indexes(next_index, match_index)
+        RecordedState { role, term, vote, log, commit, votes, next_index, match_index }
     }
 
     pub fn has_next_index(&self) -> bool {

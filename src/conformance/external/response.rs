@@ -138,19 +138,16 @@ fn read_state(state: &AnswerFields<'_>, me: NodeId) -> Result<RecordedState, Dia
         None | Some("" | "-1") => None,
         Some(_) => Some(state.node("voted_for")?),
     };
-    let main_fields = RecordedState {
+    Ok(RecordedState {
         role,
         term: state.number("current_term")?,
         vote,
         log: with_entries(Log::default(), state, "log")?,
         commit: state.number("commit_index")?,
         votes: Some(state.nodes("votes_granted")?),
-        ..RecordedState::default()
-    };
-
-    let next_index = read_peer_indexes(state, "next_index", me)?;
-    let match_index = read_peer_indexes(state, "match_index", me)?;
-    Ok(main_fields.with_peer_indexes(Some(next_index), Some(match_index)))
+        next_index: Some(read_peer_indexes(state, "next_index", me)?),
+        match_index: Some(read_peer_indexes(state, "match_index", me)?),
+    })
 }
 
 /// Reads a map from nodes to indexes. An item for the node itself is ignored.

@@ -135,16 +135,16 @@ fn read_state(raw: &State<'_>, before: &Raft, nodes: NodeSet) -> Option<Recorded
     let next_index = read_peer_indexes(&raw.next_index, before.id)?;
     let match_index = read_peer_indexes(&raw.match_index, before.id)?;
 
-    let state = RecordedState {
+    let mut state = RecordedState {
         role,
         term: raw.current_term.value,
         vote: raw.voted_for.map(str::parse).transpose().ok()?,
         log: with_entries(Log::default(), &raw.log, &before.disk.log)?,
         commit: raw.commit_index.value,
         votes: Some(votes),
-        ..RecordedState::default()
+        next_index: Some(next_index),
+        match_index: Some(match_index),
     };
-    let mut state = state.with_peer_indexes(Some(next_index), Some(match_index));
     if role == Role::Leader {
         state.fill_in_match_index(nodes.iter().filter(|node| *node != before.id));
     }

@@ -322,7 +322,7 @@ impl MissingLines<'_, '_> {
 
         let before = self.case.before;
         let old_match_index = if self.stayed_leader(assumed) { before.match_index.get(peer) } else { 0 };
-        let match_index = assumed.match_index().map_or(old_match_index, |indexes| indexes.get(peer));
+        let match_index = assumed.match_index.as_ref().map_or(old_match_index, |indexes| indexes.get(peer));
         if match_index < old_match_index {
             return false;
         }
@@ -337,7 +337,8 @@ impl MissingLines<'_, '_> {
             }
         }
 
-        let Some(next_index) = assumed.next_index().map(|indexes| indexes.get(peer)) else { return true };
+        let Some(next_indexes) = &assumed.next_index else { return true };
+        let next_index = next_indexes.get(peer);
         next_index > match_index || next_index + MAX_BACK_UPS >= before.next_index.get(peer)
     }
 
@@ -397,7 +398,7 @@ impl MissingLines<'_, '_> {
     /// A peer whose match index is higher in the assumed state than before.
     fn peer_with_higher_match_index(&self, assumed: &RecordedState) -> Option<NodeId> {
         let StepComparison { before, expected_effects, .. } = *self.case;
-        let match_index = assumed.match_index()?;
+        let match_index = assumed.match_index.as_ref()?;
         let risen = self.peers().filter(|peer| match_index.get(*peer) > before.match_index.get(*peer));
         // The step's own message may be what raises the index of its sender, so any other peer comes first.
         risen.min_by_key(|peer| expected_effects.sender == Some(*peer))

@@ -185,7 +185,7 @@ fn appends_own_entries(step: &Step<'_>) -> bool {
 ///
 /// nextIndex is only a guess, which the consistency check corrects (§5.3).
 fn moves_next_index(step: &Step<'_>) -> bool {
-    let Some(next) = step.after.next_index() else { return true };
+    let Some(next) = &step.after.next_index else { return true };
     let end = step.after.log.last_index() + 1;
     step.before.peers().all(|peer| step.is_valid_next_index(peer, next, end))
 }

@@ -82,9 +82,8 @@ fn tracks_followers(step: &Step<'_>) -> Verdict {
     if step.after.role != Role::Leader {
         return Ok(());
     }
-    let Some((next_index, match_index)) = step.after.next_index().zip(step.after.match_index()) else {
-        return Ok(());
-    };
+    let Some(next_index) = &step.after.next_index else { return Ok(()) };
+    let Some(match_index) = &step.after.match_index else { return Ok(()) };
 
     for peer in step.before.peers() {
         tracks_follower(step, peer, next_index, match_index)?;
@@ -128,7 +127,7 @@ fn tracks_follower(step: &Step<'_>, peer: NodeId, next_index: &PerNode, match_in
 /// After a rejection, the leader tries an earlier entry.
 fn backs_up(step: &Step<'_>) -> Verdict {
     let Some((peer, Message::AppendReply(reply))) = step.message() else { return Ok(()) };
-    let Some(next) = step.after.next_index() else { return Ok(()) };
+    let Some(next) = &step.after.next_index else { return Ok(()) };
     if !step.stays_leader() {
         return Ok(());
     }

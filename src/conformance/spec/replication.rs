@@ -108,7 +108,7 @@ pub(super) fn match_index(step: &Step<'_>) -> Verdict {
     if step.after.role != Role::Leader {
         return Ok(());
     }
-    let Some(match_index) = step.after.match_index() else { return Ok(()) };
+    let Some(match_index) = &step.after.match_index else { return Ok(()) };
 
     // Only the peers that have a matchIndex are checked, since a leader no longer tracks one that has left the cluster.
     for (peer, actual) in match_index.iter() {
@@ -151,7 +151,7 @@ pub(super) fn next_index(step: &Step<'_>) -> Verdict {
     if !step.stays_leader() || !step.knows(Fields::LOG) {
         return Ok(());
     }
-    let Some(next) = step.after.next_index() else { return Ok(()) };
+    let Some(next) = &step.after.next_index else { return Ok(()) };
 
     require(step.permits(Deviation::MovesNextIndex), || {
         let end = step.after.log.last_index() + 1;
@@ -178,7 +178,7 @@ impl Step<'_> {
 
         // Without the input, a matchIndex that has risen is taken on trust.
         if matches!(self.input, Input::Unknown) {
-            return self.after.match_index().map_or(old, |indexes| indexes.get(peer).max(old));
+            return self.after.match_index.as_ref().map_or(old, |indexes| indexes.get(peer).max(old));
         }
         if let Some((from, Message::AppendReply(reply))) = self.message()
             && from == peer
