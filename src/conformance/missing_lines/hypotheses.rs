@@ -16,6 +16,7 @@ use crate::conformance::{
 use crate::model::{Entry, Event, Log, NodeId};
 use crate::protocol::raft::message::Message;
 use crate::protocol::raft::{PREVOTE, Role};
+use crate::util::text::distinct;
 use std::iter;
 
 /// The maximum number of terms to try for an unrecorded leadership.
@@ -24,13 +25,6 @@ const MAX_TERMS: usize = 64;
 const MAX_ENTRIES: u64 = 64;
 /// The length of a prefix that leaves any log whole.
 const WHOLE_LOG: u64 = u64::MAX;
-
-/// The part of a node's state that elections change.
-struct ElectionState {
-    term: u64,
-    vote: Option<NodeId>,
-    role: Role,
-}
 
 impl MissingLines<'_, '_> {
     /// The hypotheses to test, the most likely first.
@@ -211,25 +205,18 @@ impl MissingLines<'_, '_> {
         let commits = if open.contains(Fields::COMMIT) { self.guess_commits() } else { vec![state.commit] };
 
         let mut guesses = Vec::new();
-        for ElectionState { term, vote, role } in self.guess_election_states(open) {
+        for guess in self.guess_election_states(open) {
             for log in &logs {
                 for &commit in &commits {
-                    guesses.push(RecordedState {
-                        term,
-                        vote,
-                        role,
-                        log: log.clone(),
-                        commit,
-                        ..state.clone()
-                    });
+                    guesses.push(RecordedState { log: log.clone(), commit, ..guess.clone() });
                 }
             }
         }
         guesses
     }
 
-    /// The plausible combinations of term, vote and role. Only the `open` fields may differ from the line's state.
-    fn guess_election_states(&self, open: Fields) -> Vec<ElectionState> {
+    /// The line's state with each plausible combination of term, vote and role. Only the `open` fields may differ.
+    fn guess_election_states(&self, open: Fields) -> Vec<RecordedState> {
         let state = self.case.recorded_after;
         let terms = if open.contains(Fields::TERM) { self.guess_terms() } else { vec![state.term] };
 
@@ -251,7 +238,7 @@ impl MissingLines<'_, '_> {
                     let is_consistent = role == Role::Follower || vote == Some(self.id());
                     let is_recorded = vote == state.vote && role == state.role;
                     if is_consistent || is_recorded {
-                        guesses.push(ElectionState { term, vote, role });
+                        guesses.push(RecordedState { term, vote, role, ..state.clone() });
                     }
                 }
             }
@@ -395,15 +382,4 @@ fn padded(log: &Log, length: u64, term: u64) -> Log {
         longer.push(Entry { term, command: None, request_number: NO_SERIAL });
     }
     longer
-}
-
-/// The values without repetitions, in their order.
-fn distinct<T: PartialEq>(values: Vec<T>) -> Vec<T> {
-    let mut kept = Vec::new();
-    for value in values {
-        if !kept.contains(&value) {
-            kept.push(value);
-        }
-    }
-    kept
 }
