@@ -105,41 +105,6 @@ impl Recording {
     }
 }
 
-/// The pair of fields with which a request names a log entry.
-struct EntryFields {
-    index: Number,
-    index_name: &'static str,
-    term: Number,
-    term_name: &'static str,
-}
-
-impl EntryFields {
-    /// Returns `None` for a reply.
-    fn of(message: &TraceMessage<'_>, message_type: &str) -> Option<EntryFields> {
-        match message_type {
-            "request_vote" => Some(EntryFields {
-                index: message.last_log_index,
-                index_name: "last_log_index",
-                term: message.last_log_term,
-                term_name: "last_log_term",
-            }),
-            "append_entries" => Some(EntryFields {
-                index: message.prev_log_index,
-                index_name: "prev_log_index",
-                term: message.prev_log_term,
-                term_name: "prev_log_term",
-            }),
-            "install_snapshot" => Some(EntryFields {
-                index: message.last_included_index,
-                index_name: "last_included_index",
-                term: message.last_included_term,
-                term_name: "last_included_term",
-            }),
-            _ => None,
-        }
-    }
-}
-
 /// Returns an error if a request omits an index or a term that cannot be 0.
 ///
 /// Only an empty log has 0 for both. So if one of them is above 0, the other one is too, and a snapshot is never empty.
@@ -147,16 +112,22 @@ pub(super) fn check_entry_fields(
     message: &TraceMessage<'_>,
     message_type: &'static str,
 ) -> Result<(), Diagnostic> {
-    let Some(entry) = EntryFields::of(message, message_type) else { return Ok(()) };
-    let needs_index = entry.term.or_zero() > 0 || message_type == "install_snapshot";
-    let needs_term = entry.index.or_zero() > 0;
+    // The two fields that name an entry, and the start of their names.
+    let (index, term, prefix) = match message_type {
+        "request_vote" => (message.last_log_index, message.last_log_term, "last_log"),
+        "append_entries" => (message.prev_log_index, message.prev_log_term, "prev_log"),
+        "install_snapshot" => (message.last_included_index, message.last_included_term, "last_included"),
+        _ => return Ok(()),
+    };
+    let needs_index = term.or_zero() > 0 || message_type == "install_snapshot";
+    let needs_term = index.or_zero() > 0;
 
-    let missing = if needs_index && entry.index == Number::Missing {
-        entry.index_name
-    } else if needs_term && entry.term == Number::Missing {
-        entry.term_name
+    let missing = if needs_index && index == Number::Missing {
+        format!("{prefix}_index")
+    } else if needs_term && term == Number::Missing {
+        format!("{prefix}_term")
     } else {
         return Ok(());
     };
-    Err(Diagnostic::about_word("error.record-missing", missing).with("part", String::from(message_type)))
+    Err(Diagnostic::about_word("error.record-missing", &missing).with("part", String::from(message_type)))
 }
