@@ -7,7 +7,8 @@
 pub(crate) const fn bit(names: &[&str], name: &str) -> u32 {
     let mut index = 0;
     while index < names.len() {
-        if are_equal(names[index].as_bytes(), name.as_bytes()) {
+        // A constant function cannot use `==` on strings. All names are in lower case.
+        if names[index].eq_ignore_ascii_case(name) {
             return 1 << index;
         }
         index += 1;
@@ -29,17 +30,4 @@ pub(super) const fn bits_of(names: &[&str], mut wanted: &[&str]) -> u32 {
 pub(super) fn has_field(names: &[&str], bits: u32, name: &str) -> bool {
     let position = names.iter().position(|known| *known == name);
     position.is_some_and(|index| bits & (1 << index) != 0)
-}
-
-/// Compares two names. A constant function can use neither `==` on slices nor iterators.
-const fn are_equal(left: &[u8], right: &[u8]) -> bool {
-    if left.len() != right.len() {
-        return false;
-    }
-
-    let mut index = 0;
-    while index < left.len() && left[index] == right[index] {
-        index += 1;
-    }
-    index == left.len()
 }
