@@ -141,8 +141,8 @@ impl Recording {
         }
 
         match (request, reply) {
-            (Message::RequestVote(_), Message::VoteReply { vote_granted: granted, .. }) => {
-                Some(Message::VoteReply { term, vote_granted: *granted })
+            (Message::RequestVote(_), Message::VoteReply { vote_granted, .. }) => {
+                Some(Message::VoteReply { term, vote_granted: *vote_granted })
             }
             (Message::AppendEntries(_) | Message::InstallSnapshot(_), Message::AppendReply(reply)) => {
                 Some(Message::AppendReply(AppendEntriesReply { term, ..reply.clone() }))

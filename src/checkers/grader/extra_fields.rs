@@ -53,7 +53,7 @@ pub(super) fn of(
 /// The request that makes a server send a message.
 struct SenderInput {
     request: Value,
-    /// Whether the extra fields in its own message, if any, are [exact](ExtraFields::fit_reference_message).
+    /// Whether the extra fields in its own message, if any, [fit](ExtraFields::fit_reference_message) synod's version.
     is_exact: bool,
 }
 

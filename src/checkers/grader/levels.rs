@@ -13,8 +13,8 @@ mod two_phase_commit;
 
 /// A set of single steps to test. Each level needs one new ability beyond those of the levels before.
 ///
-/// A level tests the server on the steps of synod's own nodes that it [includes](Self::covers_step). What a step is
-/// `about` is the kind of a message, the name of a timer, or `request`. A level's name selects its title in the
+/// A level tests the server on the steps of synod's own nodes that it [covers](Self::covers_step). A step's
+/// `event_kind` is the kind of a message, the name of a timer, or `request`. A level's name selects its title in the
 /// catalog.
 #[derive(Debug)]
 pub(crate) struct Level {

@@ -6,7 +6,7 @@
 //!
 //! A *hypothesis* is a pair of such states, before and after the step. An *open* field is one that the trace records
 //! elsewhere, but that this line omits. `self.case` is the step in question: `before` is the node after its last line,
-//! `state` is what this line reports, and `expected` is what synod's own Raft would make of the step.
+//! `recorded_after` is what this line reports, and `expected_after` is what synod's own Raft would make of the step.
 
 use super::{Hypothesis, MissingLines, term_before};
 use crate::conformance::compare::StepComparison;

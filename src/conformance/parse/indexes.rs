@@ -1,7 +1,7 @@
 //! Keeps the memory for logs proportional to the size of a trace, however large its indexes are.
 //!
 //! A log holds every entry from index 1 on, with placeholders for those that the trace never shows, such as the entries
-//! of an old snapshot. If a trace needs too many [`PlaceholderBudget`], an [`IndexSurvey`] finds the indexes that it
+//! of an old snapshot. If a trace exceeds its [`PlaceholderBudget`], an [`IndexSurvey`] finds the indexes that it
 //! mentions, and the trace is read again with an [`IndexMap`] that leaves out the long ranges between them. Raft only
 //! compares indexes and steps to their neighbors, so this does not change a verdict.
 //!

@@ -60,7 +60,7 @@ pub(super) fn term(step: &Step<'_>) -> Verdict {
 
 fn is_rejection(message: &Message) -> bool {
     match message {
-        Message::VoteReply { vote_granted: granted, .. } => !granted,
+        Message::VoteReply { vote_granted, .. } => !vote_granted,
         Message::AppendReply(reply) => !reply.success,
         _ => false,
     }

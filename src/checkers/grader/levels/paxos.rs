@@ -1,6 +1,6 @@
 //! The levels for a Paxos server: the acceptor, then the proposer.
 //!
-//! One [`Level`] serves as an example: `promise` has the steps that are `about` a `prepare` message.
+//! One [`Level`] serves as an example: `promise` has the steps that deliver a `prepare` message.
 
 use super::{Level, TestSuite};
 use crate::model::{Event, NodeId, NodeSet, Reason};

@@ -1,6 +1,6 @@
 //! The eleven levels for a Raft server, from votes to late messages.
 //!
-//! One [`Level`] serves as an example: `conflict` has the steps that are `about` an `append` message and in which the
+//! One [`Level`] serves as an example: `conflict` has the steps that deliver an `append` message and in which the
 //! node `follows` one of the [`CONFLICT_RULES`].
 
 use super::{Level, TestSuite};

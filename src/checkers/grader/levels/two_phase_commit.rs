@@ -1,6 +1,6 @@
 //! The levels for a two-phase commit server: the participant, then the coordinator.
 //!
-//! One [`Level`] serves as an example: `decide` has the steps that are `about` a `yes` or a `no` message.
+//! One [`Level`] serves as an example: `decide` has the steps that deliver a `yes` or a `no` message.
 
 use super::{Level, TestSuite};
 use crate::model::NodeId;
