@@ -6,7 +6,7 @@
 use super::{Disk, Message, Out, Paxos, Phase, Proposal, Proposer, RETRY};
 use crate::model::{Ballot, Command, CommandResult, Datum, Diagnostic, NodeId, NodeSet, Ticket};
 use crate::protocol::external::{self, AnswerFields, ExternalServer};
-use crate::protocol::{Effect, RecordedRun};
+use crate::protocol::{Effect, RecordedRun, RecordedStep};
 use check::StepCheck;
 use serde_json::Value;
 
@@ -213,13 +213,8 @@ fn required_value(fields: &AnswerFields<'_>) -> Result<Command, Diagnostic> {
 
 impl RecordedRun<Paxos> for ExternalStep {
     /// Gives `node`, which has taken the built-in step, the program's state and effects, and explains a mismatch.
-    fn adopt_recorded_state(
-        &self,
-        (_, received): (u64, Option<&Message>),
-        before: &Paxos,
-        node: &mut Paxos,
-        out: &mut Out,
-    ) {
+    fn adopt_recorded_state(&self, step: RecordedStep<'_, Paxos>, node: &mut Paxos, out: &mut Out) {
+        let RecordedStep { received, before, .. } = step;
         let expected = node.clone();
         self.replace_state(before, node, received);
 

@@ -17,7 +17,7 @@ use super::{
 };
 use crate::model::{Datum, Diagnostic, NodeId, NodeSet, Reason};
 use crate::protocol::external::{self, AnswerFields, ExternalServer};
-use crate::protocol::{Effect, RecordedRun};
+use crate::protocol::{Effect, RecordedRun, RecordedStep};
 use crate::util::text::parse_number;
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -198,11 +198,11 @@ impl RecordedRun<TwoPhaseCommit> for ExternalStep {
     /// Gives `node`, which has taken the built-in step, the program's state and effects, and explains a mismatch.
     fn adopt_recorded_state(
         &self,
-        (_, received): (u64, Option<&Message>),
-        before: &TwoPhaseCommit,
+        step: RecordedStep<'_, TwoPhaseCommit>,
         node: &mut TwoPhaseCommit,
         out: &mut Out,
     ) {
+        let RecordedStep { received, before, .. } = step;
         let expected = node.clone();
         self.replace_state(before, &expected, node, out.world.now);
 

@@ -51,7 +51,7 @@ impl<P: Protocol> Cluster<P> {
         let received = cause.map(|envelope| &envelope.body);
         let step =
             RecordedStep { number: self.step, received, before: &*self.host(id).node, past: Some(&past) };
-        recording.adopt_recorded_state_with_past(step, &mut node, out);
+        recording.adopt_recorded_state(step, &mut node, out);
 
         self.host_mut(id).node = node.into();
     }

@@ -13,7 +13,7 @@ use super::Cluster;
 use crate::model::{BugSet, Diagnostic, ErrorKind, NodeId, NodeSet, ProgramError};
 use crate::protocol::departures::BuiltInStep;
 use crate::protocol::external::{self, ExternalServer, ParsedResponse, Stimulus};
-use crate::protocol::{Effect, Effects, Input, Message, Protocol, World};
+use crate::protocol::{Effect, Effects, Input, Message, Protocol, RecordedStep, World};
 use crate::sim::network::Envelope;
 use serde_json::Value;
 use std::borrow::Cow;
@@ -78,7 +78,8 @@ impl<P: Protocol> Cluster<P> {
 
         // 2. Replace that with what the program did, and explain any difference.
         let received = cause.map(|envelope| &envelope.body);
-        response.step.adopt_recorded_state((STEP_NUMBER, received), &self.host(id).node, &mut node, &mut out);
+        let step = RecordedStep { number: STEP_NUMBER, received, before: &*self.host(id).node, past: None };
+        response.step.adopt_recorded_state(step, &mut node, &mut out);
         if let Some(built_in) = built_in
             && let Some(adapter) = self.adapter
         {
