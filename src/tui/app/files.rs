@@ -33,7 +33,7 @@ pub fn open(state: &mut State, names: &[String]) {
         return import_progress(state, exports);
     }
 
-    let is_recording = names.iter().all(|name| input::is_trace(name));
+    let is_recording = names.iter().all(input::is_trace);
     let result = if is_recording { judge(state, names) } else { open_lesson_or_run(state, first) };
     if let Err(error) = result {
         notify(state, error.message);
