@@ -13,7 +13,7 @@ use crate::teaching::lesson::{Lesson, groups, lesson, library};
 use crate::teaching::practice::one_node_rules;
 use crate::tui::action::UiCommand;
 use crate::tui::home::navigation::{leave_lab, leave_lesson, leave_practice, leave_tradeoffs};
-use crate::tui::home::{self, FACT_CHECK_PAGE, MODEL_ANSWERS_SECTION, PRACTICE_SECTION, STATEMENTS_SECTION};
+use crate::tui::home::{self, Section};
 use crate::tui::lab::run::captions::Captions;
 use crate::tui::lab::{Lab, Notice};
 use crate::tui::lesson::{self as lesson_screen, LessonScreen};
@@ -40,7 +40,7 @@ pub(super) const ALONE: &str = "/alone";
 /// The search on the home screen.
 const FIND: &str = "find";
 /// The sections of the home screen that fill it, and therefore have an address of their own.
-const SCREENS: [&str; 3] = [FACT_CHECK_PAGE, STATEMENTS_SECTION, MODEL_ANSWERS_SECTION];
+const SCREENS: [Section; 3] = [Section::FactCheck, Section::Statements, Section::ModelAnswers];
 /// The maximum script length. Longer runs can be saved as files.
 const MAX_BYTES: usize = 8_000;
 /// A run with this many events never fits into an address.
@@ -57,12 +57,7 @@ pub fn current_address(state: &State) -> String {
         (Screen::Tradeoffs(screen), _) => screen.link(),
         (_, Some(lab)) => of_lab(lab),
         (_, None) if state.home.search.is_some() => FIND.into(),
-        (_, None) => state
-            .home
-            .open_section_name
-            .filter(|section| SCREENS.contains(section))
-            .unwrap_or_default()
-            .into(),
+        (_, None) => state.home.section.filter(|it| SCREENS.contains(it)).map_or("", Section::name).into(),
     }
 }
 
@@ -105,7 +100,7 @@ fn of_practice(practice: &Practice) -> String {
             return format!("{ROUND_PREFIX}{}", rule.protocol);
         }
     }
-    PRACTICE_SECTION.into()
+    Section::Practice.name().into()
 }
 
 /// The address of the current screen, which replaces the one that the page has `shown`. If the run has just become too
@@ -182,11 +177,12 @@ fn open_from_home(state: &mut State, address: &str) -> Result<(), Diagnostic> {
         return tradeoffs::update::open_link(state, question, address);
     }
 
+    if let Some(section) = SCREENS.into_iter().chain([Section::Practice]).find(|it| it.name() == address) {
+        state.home.open_section(section);
+        return Ok(());
+    }
+
     match address {
-        PRACTICE_SECTION => state.home.open_section(PRACTICE_SECTION),
-        FACT_CHECK_PAGE => state.home.open_section(FACT_CHECK_PAGE),
-        STATEMENTS_SECTION => state.home.open_section(STATEMENTS_SECTION),
-        MODEL_ANSWERS_SECTION => state.home.open_section(MODEL_ANSWERS_SECTION),
         FIND => home::update::perform(state, &UiCommand::StartSearch),
         LAST_LAB => open_last_run(state),
         TRACE => return Err(Diagnostic::from_key("browser.no-trace")),
@@ -228,7 +224,7 @@ fn open_last_run(state: &mut State) {
 fn open_round(state: &mut State, protocol: &str) {
     let protocol_rules: Vec<_> = one_node_rules(protocol).collect();
     if protocol_rules.is_empty() {
-        state.home.open_section(PRACTICE_SECTION);
+        state.home.open_section(Section::Practice);
     } else {
         practice::update::open_round(state, protocol_rules);
     }

@@ -9,7 +9,7 @@ use super::{State, help};
 use crate::i18n::MessageCatalog;
 use crate::teaching::lesson::markup::plain_lines;
 use crate::teaching::lesson::sheet::{SheetItem, TextRole};
-use crate::tui::home::{self, MODEL_ANSWERS_SECTION, STATEMENTS_SECTION, article, course_pages, review};
+use crate::tui::home::{self, Section, article, course_pages, review};
 use crate::tui::lab;
 use crate::tui::lab::context::Context;
 use crate::tui::lesson::LessonScreen;
@@ -52,14 +52,10 @@ fn help_line(row: &HelpRow) -> String {
 
 /// The details of the selected statement or exam question, or else the selected item of the list.
 fn home_lines(state: &State, catalog: &MessageCatalog) -> Vec<String> {
-    if state.home.search.is_none() {
-        match state.home.open_section_name {
-            Some(STATEMENTS_SECTION) => return sheet_lines(&article::details(state)),
-            Some(MODEL_ANSWERS_SECTION) => {
-                return sheet_lines(&review::details(catalog, state.home.selected));
-            }
-            _ => {}
-        }
+    match state.home.shown_section() {
+        Some(Section::Statements) => return sheet_lines(&article::details(state)),
+        Some(Section::ModelAnswers) => return sheet_lines(&review::details(catalog, state.home.selected)),
+        _ => {}
     }
 
     let mut lines = Vec::new();

@@ -1,7 +1,7 @@
 //! The course on the home screen: the learner's position, and the pages that replace the list. The fact-check is
 //! such a page too.
 
-use super::{CLOSING_PAGE, FACT_CHECK_PAGE, PART_SCORE_PAGE};
+use super::Section;
 use crate::i18n::MessageCatalog;
 use crate::teaching::lesson::course::{minutes, pages};
 use crate::teaching::lesson::library::LessonCard;
@@ -43,7 +43,7 @@ pub fn count_and_duration(
 /// The title of the open page.
 pub fn title(state: &State) -> String {
     match state.home.course_page() {
-        Some(FACT_CHECK_PAGE) => state.home.fact_check.title(state.catalog()),
+        Some(Section::FactCheck) => state.home.fact_check.title(state.catalog()),
         _ => state.catalog().get("course.title").into(),
     }
 }
@@ -53,9 +53,9 @@ pub fn text(state: &State) -> Vec<SheetItem> {
     let home = &state.home;
     let catalog = state.catalog();
     match home.course_page() {
-        Some(FACT_CHECK_PAGE) => home.fact_check.text(catalog),
-        Some(PART_SCORE_PAGE) => home.scores.part_score_page(home.scored_part, catalog),
-        Some(CLOSING_PAGE) => pages::closing_page(home.scores.completion_sentence(catalog), catalog),
+        Some(Section::FactCheck) => home.fact_check.text(catalog),
+        Some(Section::PartScore) => home.scores.part_score_page(home.scored_part, catalog),
+        Some(Section::Closing) => pages::closing_page(home.scores.completion_sentence(catalog), catalog),
         _ => pages::part_choice_page(catalog),
     }
 }

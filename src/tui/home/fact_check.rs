@@ -1,7 +1,7 @@
 //! The fact-check: the learner judges one of the tutorial's [`statements_with_runs`], reads the verdict, and opens the
 //! run that settles it. The answers last until the program ends.
 
-use super::{HomeItem, STATEMENTS_SECTION};
+use super::{HomeItem, Section};
 use crate::i18n::MessageCatalog;
 use crate::teaching::lesson::article::{Statement, StatementVerdict, statements_with_runs};
 use crate::teaching::lesson::cards::card;
@@ -43,7 +43,7 @@ impl FactCheck {
 
     /// The choices below the text.
     pub fn items(&self) -> Vec<HomeItem> {
-        let whole_list = HomeItem::Section(STATEMENTS_SECTION);
+        let whole_list = HomeItem::Section(Section::Statements);
         if self.is_unjudged(self.claim()) {
             let options = OPTIONS.map(|(key, verdict)| HomeItem::ClaimVerdict(key, verdict));
             return options.into_iter().chain([whole_list]).collect();

@@ -1,6 +1,6 @@
 //! The keys of the home screen.
 
-use super::{HomeItem, MODEL_ANSWERS_SECTION, STATEMENTS_SECTION};
+use super::{HomeItem, Section};
 use crate::tui::action::{Binding, UiCommand, bind};
 use crate::tui::app::State;
 use crate::tui::footer_key::{FooterKey, FooterKeys};
@@ -34,12 +34,10 @@ pub(crate) fn home_binding(state: &State, code: KeyCode) -> Option<Binding> {
         KeyCode::Char(':') => bind("keys.lab-command", UiCommand::OpenLab),
         KeyCode::Char('O') if IN_BROWSER => bind("browser.open", UiCommand::ChooseFile),
         KeyCode::Char('S') if IN_BROWSER => bind("browser.take-along", UiCommand::ExportProgress),
-        KeyCode::Esc if home.search.is_some() || home.open_section_name.is_some() => {
+        KeyCode::Esc if home.search.is_some() || home.section.is_some() => {
             bind("keys.close", UiCommand::Close)
         }
-        KeyCode::Left | KeyCode::Backspace if home.open_section_name.is_some() => {
-            bind("keys.close", UiCommand::Close)
-        }
+        KeyCode::Left | KeyCode::Backspace if home.section.is_some() => bind("keys.close", UiCommand::Close),
         KeyCode::Right if home.selected_item().is_some_and(HomeItem::opens_list) => {
             bind("keys.open", UiCommand::OpenSelected)
         }
@@ -57,7 +55,7 @@ pub(crate) fn footer_keys(state: &State) -> FooterKeys {
     }
 
     let has_text = home.course_page().is_some()
-        || matches!(home.open_section_name, Some(STATEMENTS_SECTION | MODEL_ANSWERS_SECTION));
+        || matches!(home.section, Some(Section::Statements | Section::ModelAnswers));
     let mut keys = vec![FooterKey::as_bound("1-9")];
     if has_text {
         keys.extend([

@@ -2,7 +2,7 @@
 //!
 //! Parsing their lessons would be too slow, so only the first lines of each mission's table are read.
 
-use super::{HIDDEN_BUGS, HomeItem, LAB_MISSIONS, SHORTEST_RUNS};
+use super::{HomeItem, Section};
 use crate::i18n::Language;
 use crate::teaching::lesson::course;
 use crate::teaching::lesson::library::LessonCard;
@@ -57,18 +57,18 @@ pub fn missions() -> &'static [MissionCard] {
 }
 
 /// The missions and challenges of a group.
-pub(super) fn items(group: &str) -> Vec<HomeItem> {
-    let missions = if group == LAB_MISSIONS { missions() } else { &[] };
+pub(super) fn items(group: Section) -> Vec<HomeItem> {
+    let missions = if group == Section::LabMissions { missions() } else { &[] };
     let challenges = course::lessons_of("challenges").filter(|card| group_of(card) == group);
     missions.iter().map(HomeItem::Mission).chain(challenges.map(HomeItem::Lesson)).collect()
 }
 
-fn group_of(challenge: &LessonCard) -> &'static str {
+fn group_of(challenge: &LessonCard) -> Section {
     if challenge.has_secret_bug() {
-        HIDDEN_BUGS
+        Section::HiddenBugs
     } else if challenge.scores_by_event_count() {
-        SHORTEST_RUNS
+        Section::ShortestRuns
     } else {
-        LAB_MISSIONS
+        Section::LabMissions
     }
 }

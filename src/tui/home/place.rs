@@ -1,10 +1,10 @@
 //! A *place* on the home screen: a list and its selected row. `esc` returns to the place that was left.
 
-use super::{Home, HomeItem, HomeSearch, NO_SELECTION, parent_section};
+use super::{Home, HomeItem, HomeSearch, NO_SELECTION, Section};
 
 #[derive(Debug)]
 pub(super) struct Place {
-    open: Option<&'static str>,
+    open: Option<Section>,
     rules_of: Option<&'static str>,
     filter: Option<HomeSearch>,
     selected: usize,
@@ -14,16 +14,15 @@ pub(super) struct Place {
 
 impl Home {
     /// Whether a section is open, or `esc` will return to it.
-    pub(super) fn has_place_in(&self, section: &'static str) -> bool {
-        self.open_section_name == Some(section)
-            || self.earlier_places.iter().any(|place| place.open == Some(section))
+    pub(super) fn has_place_in(&self, section: Section) -> bool {
+        self.section == Some(section) || self.earlier_places.iter().any(|place| place.open == Some(section))
     }
 
     /// The place that is shown. It takes the search with it.
     pub(super) fn take_place(&mut self) -> Place {
         let kind = self.selected_item().map(HomeItem::kind);
         Place {
-            open: self.open_section_name,
+            open: self.section,
             rules_of: self.practice_protocol,
             filter: self.search.take(),
             selected: self.selected,
@@ -37,18 +36,18 @@ impl Home {
         self.earlier_places.push(place);
     }
 
-    pub(crate) fn open_section(&mut self, section: &'static str) {
-        if self.open_section_name != Some(section) || self.search.is_some() {
+    pub(crate) fn open_section(&mut self, section: Section) {
+        if self.section != Some(section) || self.search.is_some() {
             self.remember_place();
         }
-        self.open_section_name = Some(section);
+        self.section = Some(section);
         self.practice_protocol = None;
         self.reset_selection();
         self.scroll = 0;
     }
 
     pub(super) fn return_to(&mut self, place: Place) {
-        self.open_section_name = place.open;
+        self.section = place.open;
         self.practice_protocol = place.rules_of;
         self.search = place.filter;
 
@@ -70,9 +69,9 @@ impl Home {
 
         self.search = None;
         self.practice_protocol = None;
-        if let Some(section) = self.open_section_name {
-            self.open_section_name = parent_section(section);
-            self.select(|item| matches!(item, HomeItem::Section(name) if *name == section));
+        if let Some(section) = self.section {
+            self.section = section.parent();
+            self.select(|item| matches!(item, HomeItem::Section(listed) if *listed == section));
         }
     }
 

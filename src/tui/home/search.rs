@@ -1,9 +1,6 @@
 //! The search of the home screen: what is typed, and what it finds. [`findable`] lists what it offers besides lessons.
 
-use super::{
-    EARLIER_RUNS_SECTION, EXAM_TRACK_SECTION, FACT_CHECK_PAGE, HomeItem, INCIDENTS_SECTION, LESSONS_SECTION,
-    MISSIONS_SECTION, MODEL_ANSWERS_SECTION, PRACTICE_SECTION, TRADEOFFS_SECTION, missions, outages,
-};
+use super::{HomeItem, Section, missions, outages};
 use crate::catalog::PROTOCOLS;
 use crate::experiments::tradeoffs::questions;
 use crate::i18n::MessageCatalog;
@@ -107,15 +104,15 @@ fn findable() -> Vec<Findable> {
         Findable::new(HomeItem::JudgeLesson, "home.judge", "home.about-judge"),
         Findable::new(HomeItem::NightShift, "night.title", "night.about"),
         Findable::new(HomeItem::Saboteur, "saboteur.title", "saboteur.about"),
-        Findable::new(HomeItem::Section(TRADEOFFS_SECTION), "tradeoffs.title", "tradeoffs.about"),
-        Findable::new(HomeItem::Section(MISSIONS_SECTION), "mission.list", "mission.about-list"),
-        Findable::new(HomeItem::Section(PRACTICE_SECTION), "home.practice", "home.about-practice"),
-        Findable::new(HomeItem::Section(LESSONS_SECTION), "home.all", "home.about-all"),
-        Findable::new(HomeItem::Section(EXAM_TRACK_SECTION), "exam.short", "exam.about-short"),
-        Findable::new(HomeItem::Section(MODEL_ANSWERS_SECTION), "exam.revise", "exam.about-revise"),
-        Findable::new(HomeItem::Section(INCIDENTS_SECTION), "home.incidents", "home.about-incidents"),
-        Findable::new(HomeItem::Section(EARLIER_RUNS_SECTION), "home.runs", "home.about-runs"),
-        Findable::new(HomeItem::Section(FACT_CHECK_PAGE), "home.article", "home.about-article"),
+        Findable::new(HomeItem::Section(Section::Tradeoffs), "tradeoffs.title", "tradeoffs.about"),
+        Findable::new(HomeItem::Section(Section::Missions), "mission.list", "mission.about-list"),
+        Findable::new(HomeItem::Section(Section::Practice), "home.practice", "home.about-practice"),
+        Findable::new(HomeItem::Section(Section::Lessons), "home.all", "home.about-all"),
+        Findable::new(HomeItem::Section(Section::ExamTrack), "exam.short", "exam.about-short"),
+        Findable::new(HomeItem::Section(Section::ModelAnswers), "exam.revise", "exam.about-revise"),
+        Findable::new(HomeItem::Section(Section::Incidents), "home.incidents", "home.about-incidents"),
+        Findable::new(HomeItem::Section(Section::EarlierRuns), "home.runs", "home.about-runs"),
+        Findable::new(HomeItem::Section(Section::FactCheck), "home.article", "home.about-article"),
     ];
     // A web page has no command line.
     if cfg!(feature = "terminal") {

@@ -3,10 +3,7 @@
 //! The home screen is described to the host as a [`Panel`]. Two sections are lists with details below the selected
 //! item: the statements of a tutorial, and the questions for an exam.
 
-use super::{
-    CLOSING_PAGE, FACT_CHECK_PAGE, HomeItem, MODEL_ANSWERS_SECTION, PART_CHOICE_PAGE, PART_SCORE_PAGE,
-    STATEMENTS_SECTION, article, course_pages, lines, review,
-};
+use super::{HomeItem, Section, article, course_pages, lines, review};
 use crate::teaching::lesson::article::statements;
 use crate::teaching::lesson::sheet::{SheetItem, TextRole};
 use crate::teaching::lesson::{index, tracks};
@@ -33,13 +30,11 @@ pub fn panel(state: &State) -> Panel {
         show_search(&mut panel, state, query);
         return panel;
     }
-    match home.open_section_name {
-        Some(section @ (STATEMENTS_SECTION | MODEL_ANSWERS_SECTION)) => {
+    match home.section {
+        Some(section @ (Section::Statements | Section::ModelAnswers)) => {
             add_details_list(&mut panel, state, section)
         }
-        Some(page @ (PART_SCORE_PAGE | PART_CHOICE_PAGE | CLOSING_PAGE | FACT_CHECK_PAGE)) => {
-            show_course_page(&mut panel, state, page)
-        }
+        Some(page) if home.course_page().is_some() => show_course_page(&mut panel, state, page),
         Some(section) => show_section(&mut panel, state, section),
         None => show_main_list(&mut panel, state),
     }
@@ -57,13 +52,13 @@ fn show_search(panel: &mut Panel, state: &State, query: String) {
 }
 
 /// Shows a page of the course or the fact-check: its text, and the choices of how to continue.
-fn show_course_page(panel: &mut Panel, state: &State, page: &str) {
+fn show_course_page(panel: &mut Panel, state: &State, page: Section) {
     let catalog = state.catalog();
     panel.title = course_pages::title(state);
-    panel.page_id = if page == FACT_CHECK_PAGE {
-        format!("{page}/{}", state.home.fact_check.claim_index)
+    panel.page_id = if page == Section::FactCheck {
+        format!("{}/{}", page.name(), state.home.fact_check.claim_index)
     } else {
-        page.into()
+        page.name().into()
     };
     panel.add(course_pages::text(state).into_iter().filter_map(|item| text::from_sheet_item(item, catalog)));
     add_items(panel, state);
@@ -80,9 +75,9 @@ fn show_course_page(panel: &mut Panel, state: &State, page: &str) {
     }
 }
 
-fn show_section(panel: &mut Panel, state: &State, section: &str) {
+fn show_section(panel: &mut Panel, state: &State, section: Section) {
     panel.title = lines::breadcrumb(state).unwrap_or_default();
-    panel.page_id = format!("home/{section}/{:?}", state.home.practice_protocol);
+    panel.page_id = format!("home/{}/{:?}", section.name(), state.home.practice_protocol);
     add_items(panel, state);
 }
 
@@ -119,12 +114,12 @@ fn add_items(panel: &mut Panel, state: &State) {
 }
 
 /// The tutorial's statements or the review questions, with the details below the selected one.
-fn add_details_list(panel: &mut Panel, state: &State, section: &str) {
+fn add_details_list(panel: &mut Panel, state: &State, section: Section) {
     let catalog = state.catalog();
     let selected = state.home.selected;
 
     let mut items = Vec::new();
-    let details = if section == STATEMENTS_SECTION {
+    let details = if section == Section::Statements {
         panel.title = catalog.get("article.list").into();
         for statement in statements() {
             items.push(SheetItem::plain(
@@ -143,10 +138,10 @@ fn add_details_list(panel: &mut Panel, state: &State, section: &str) {
         }
         review::details(catalog, selected)
     };
-    panel.page_id = section.into();
+    panel.page_id = section.name().into();
 
     for (index, item) in items.into_iter().enumerate() {
-        if section == STATEMENTS_SECTION {
+        if section == Section::Statements {
             panel
                 .add(article::heading_above(index, catalog).map(|heading| Item::text(Look::Strong, heading)));
         }

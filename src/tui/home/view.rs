@@ -1,7 +1,7 @@
 //! The home screen: a list, the description of its selected item, and an animated cluster where there is room.
 
 use super::lines::{HomeLine, breadcrumb, lines};
-use super::{Home, MODEL_ANSWERS_SECTION, STATEMENTS_SECTION, article, course_pages, review};
+use super::{Home, Section, article, course_pages, review};
 use crate::diagram::board::BoardState;
 use crate::diagram::board::sizes::BoardSizes;
 use crate::teaching::lesson::{index, markup};
@@ -48,11 +48,10 @@ const MIN_RING_COLUMNS: u16 = 60;
 /// Draws the open list, or the page that takes its place.
 pub fn draw(painter: &mut Painter<'_>, area: Rect, state: &State) {
     let home = &state.home;
-    if home.open_section_name == Some(STATEMENTS_SECTION) && home.search.is_none() {
-        return article::draw(painter, area, state);
-    }
-    if home.open_section_name == Some(MODEL_ANSWERS_SECTION) && home.search.is_none() {
-        return review::draw(painter, area, state);
+    match home.shown_section() {
+        Some(Section::Statements) => return article::draw(painter, area, state),
+        Some(Section::ModelAnswers) => return review::draw(painter, area, state),
+        _ => {}
     }
 
     let lines = lines(state);

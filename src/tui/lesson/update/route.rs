@@ -12,8 +12,8 @@ use crate::teaching::lesson::runner::{Page, Runner};
 use crate::teaching::progress::course::next_after_lesson;
 use crate::tui::app::screens::Screen;
 use crate::tui::app::{State, store};
+use crate::tui::home::Section;
 use crate::tui::home::navigation::{leave_lesson, show_home};
-use crate::tui::home::{CLOSING_PAGE, PART_CHOICE_PAGE, PART_SCORE_PAGE};
 use crate::tui::lab::Lab;
 use crate::tui::lab::mode::Mode;
 use crate::tui::lesson::LessonScreen;
@@ -26,7 +26,7 @@ pub fn open_next(state: &mut State) {
     let Some(next) = screen.runner.next_in_course else { return leave(state) };
 
     // The page of the course that has led to this lesson is now out of date.
-    if matches!(state.home.course_page(), Some(PART_SCORE_PAGE | PART_CHOICE_PAGE | CLOSING_PAGE)) {
+    if matches!(state.home.course_page(), Some(Section::PartScore | Section::PartChoice | Section::Closing)) {
         show_home(state);
     }
     open_in_course(state, next);
@@ -46,11 +46,11 @@ pub(crate) fn open_in_course(state: &mut State, next: NextInCourse) {
         // Practice opens those itself.
         NextInCourse::Cases(_) => {}
         NextInCourse::PartScore(part) => {
-            open_page(state, PART_SCORE_PAGE);
+            open_page(state, Section::PartScore);
             state.home.scored_part = part;
         }
-        NextInCourse::PartChoice => open_page(state, PART_CHOICE_PAGE),
-        NextInCourse::ClosingPage => open_page(state, CLOSING_PAGE),
+        NextInCourse::PartChoice => open_page(state, Section::PartChoice),
+        NextInCourse::ClosingPage => open_page(state, Section::Closing),
     }
 }
 
@@ -64,7 +64,7 @@ pub(crate) fn pass_cases(state: &mut State) {
     state.notice = warning.or(state.notice.take());
 }
 
-fn open_page(state: &mut State, page: &'static str) {
+fn open_page(state: &mut State, page: Section) {
     leave_lesson(state);
     state.home.open_section(page);
 }
@@ -139,7 +139,7 @@ fn retry_next(state: &mut State) {
 
     leave(state);
     // Otherwise the key that has ended the last question would ask them all again.
-    if matches!(state.home.course_page(), Some(PART_SCORE_PAGE | CLOSING_PAGE)) {
+    if matches!(state.home.course_page(), Some(Section::PartScore | Section::Closing)) {
         state.home.selected = 0;
     }
 }

@@ -8,7 +8,7 @@ use synod::teaching::lesson::library::library;
 use synod::tui::app::State;
 use synod::tui::app::screen_reader::screen_reader_lines;
 use synod::tui::home::update::stop_animation;
-use synod::tui::home::{EXAM_TRACK_SECTION, FACT_CHECK_PAGE, HomeItem, MODEL_ANSWERS_SECTION, MORE_SECTION};
+use synod::tui::home::{HomeItem, Section};
 
 const SMALL: (u16, u16) = (80, 24);
 
@@ -58,7 +58,7 @@ fn the_paxos_and_raft_labs_open_with_one_enter_from_a_first_start() {
             let opener = state.home.selected;
             press(&mut state, "esc");
             assert!(state.screens.lab().is_none());
-            assert_eq!((state.home.open_section_name, state.home.selected), (None, opener));
+            assert_eq!((state.home.section, state.home.selected), (None, opener));
         }
     }
 }
@@ -88,14 +88,14 @@ fn assert_titles_are_whole(state: &mut State) -> usize {
     let mut checked = items.len();
     for (index, item) in items.into_iter().enumerate() {
         state.home.selected = index;
-        let title = screen_reader_lines(state).remove(usize::from(state.home.open_section_name.is_some()));
+        let title = screen_reader_lines(state).remove(usize::from(state.home.section.is_some()));
         for size in [SMALL, NORMAL] {
             let seen = screen(state, size).join("\n");
             assert!(seen.contains(&title), "{title}\n{seen}");
         }
 
         // The tutorial's claims and the review are pages of text.
-        let is_list = matches!(item, HomeItem::Section(name) if ![FACT_CHECK_PAGE, MODEL_ANSWERS_SECTION].contains(&name));
+        let is_list = matches!(item, HomeItem::Section(name) if ![Section::FactCheck, Section::ModelAnswers].contains(&name));
         if is_list || matches!(item, HomeItem::PracticeRulesOf(_)) {
             press(state, "enter");
             checked += assert_titles_are_whole(state);
@@ -128,18 +128,18 @@ fn a_lesson_returns_to_the_list_that_it_was_opened_from() {
     let mut state = State { reduced_motion: true, ..home(Language::En) };
     open(&mut state, &["more", "short", "lesson"]);
     press(&mut state, "esc");
-    assert!(state.is_home() && state.home.open_section_name == Some(EXAM_TRACK_SECTION));
+    assert!(state.is_home() && state.home.section == Some(Section::ExamTrack));
 
-    open(&mut state, &[MODEL_ANSWERS_SECTION]);
-    for section in [Some(EXAM_TRACK_SECTION), Some(MORE_SECTION), None] {
+    open(&mut state, &[Section::ModelAnswers.name()]);
+    for section in [Some(Section::ExamTrack), Some(Section::More), None] {
         press(&mut state, "esc");
-        assert_eq!(state.home.open_section_name, section);
+        assert_eq!(state.home.section, section);
     }
 }
 
 #[test]
 fn the_paging_keys_move_the_selection() {
-    for path in [&[][..], &["more", "incidents"], &["more", FACT_CHECK_PAGE, "claims"]] {
+    for path in [&[][..], &["more", "incidents"], &["more", Section::FactCheck.name(), "claims"]] {
         let mut state = home(Language::En);
         open(&mut state, path);
         let last = kinds(&state).len() - 1;

@@ -10,8 +10,8 @@ use synod::i18n::Language;
 use synod::teaching::lesson::Page;
 use synod::teaching::lesson::format::TaskKind;
 use synod::teaching::lesson::markup::plain_lines;
-use synod::tui::home::HomeItem;
 use synod::tui::home::missions;
+use synod::tui::home::{HomeItem, Section};
 
 /// Each mission with two different ways to solve it. The first one follows the hints.
 const SOLUTIONS: &str = include_str!("../../../fixtures/mission-keys.txt");
@@ -149,7 +149,7 @@ fn a_mission_from_the_home_screen_is_marked_as_solved_and_skips_nothing_of_the_c
     press(&mut app, &format!("space {} enter space", solutions("stop-writes")[0]));
 
     assert!(app.is_home() && app.home.is_new_learner());
-    assert_eq!(app.home.open_section_name, Some("lab-missions"));
+    assert_eq!(app.home.section, Some(Section::LabMissions));
     let progress = app.progress_store.as_ref().unwrap().progress();
     assert!(missions()[0].is_solved(progress) && !missions()[1].is_solved(progress));
 }

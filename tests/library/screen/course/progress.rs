@@ -9,7 +9,7 @@ use synod::teaching::lesson::format::TaskKind;
 use synod::teaching::lesson::{course, library};
 use synod::teaching::progress::record::Progress;
 use synod::tui::app::{State, address};
-use synod::tui::home::{CLOSING_PAGE, Home, navigation};
+use synod::tui::home::{Home, Section, navigation};
 use synod::tui::lesson;
 
 const SEQUEL: &str = "paxos-stable-leader";
@@ -103,11 +103,11 @@ fn a_part_that_was_begun_is_continued() {
 
 #[test]
 fn the_finished_course_leads_to_its_sequel_and_is_complete_without_it() {
-    for page in [None, Some(CLOSING_PAGE)] {
+    for page in [None, Some(Section::Closing)] {
         let mut state = after(&ids(&["agree", "raft", "paxos"]), Language::En);
         assert_eq!(state.progress_store.as_ref().unwrap().progress().next_lesson().unwrap().id, SEQUEL);
 
-        state.home.open_section_name = page;
+        state.home.section = page;
         assert!(text(&mut state).contains("The course is complete: "));
         press(&mut state, "enter");
         assert_eq!(open_lesson(&state).as_deref(), Some(SEQUEL));

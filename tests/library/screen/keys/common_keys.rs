@@ -234,10 +234,9 @@ impl Trial {
 fn place(state: &State) -> String {
     let home = &state.home;
     let detail = match state.screens.top() {
-        Screen::Home => format!(
-            "{:?}",
-            (home.open_section_name, home.practice_protocol, home.search.is_some(), home.selected)
-        ),
+        Screen::Home => {
+            format!("{:?}", (home.section, home.practice_protocol, home.search.is_some(), home.selected))
+        }
         Screen::Lesson(screen) => {
             format!("{:?}", (screen.runner.position(), screen.why_explanation.is_some()))
         }

@@ -5,7 +5,7 @@ use super::contexts::{after, play};
 use crate::screen::course::lesson::{NORMAL, screen};
 use synod::i18n::Language;
 use synod::tui::app::{State, update};
-use synod::tui::home::{HomeItem, LABS_SECTION, MORE_SECTION, PRACTICE_SECTION, navigation};
+use synod::tui::home::{HomeItem, Section, navigation};
 use synod::tui::lab::panes::Pane;
 
 fn keys(keys: &str) -> State {
@@ -45,7 +45,7 @@ fn the_run_to_resume_stands_last_and_is_selected() {
 #[test]
 fn a_lab_from_a_section_or_a_search_returns_there() {
     let mut state = keys("end enter ↓*3 enter end enter space esc");
-    assert_eq!((state.home.open_section_name, selection(&state)[1]), (Some(LABS_SECTION), "resume"));
+    assert_eq!((state.home.section, selection(&state)[1]), (Some(Section::Labs), "resume"));
     play(&mut state, "esc esc");
     assert_eq!((kinds(&state)[8], selection(&state)), ("resume", ["practice", "more"]));
 
@@ -61,7 +61,7 @@ fn a_lab_from_a_section_or_a_search_returns_there() {
 #[test]
 fn a_run_that_no_row_has_opened_is_in_the_main_list() {
     let state = keys("end enter : esc space esc");
-    assert_eq!((state.home.open_section_name, selection(&state)), (None, ["more", "resume"]));
+    assert_eq!((state.home.section, selection(&state)), (None, ["more", "resume"]));
 }
 
 #[test]
@@ -69,7 +69,7 @@ fn a_paused_round_continues_with_enter() {
     let mut state = keys("↓*6 enter ↓ enter");
     let rules = state.screens.practice().unwrap().round().unwrap().rules().to_vec();
     play(&mut state, "↓ esc");
-    assert_eq!(state.home.open_section_name, Some(PRACTICE_SECTION));
+    assert_eq!(state.home.section, Some(Section::Practice));
 
     play(&mut state, "enter");
     let practice = state.screens.practice().unwrap();
@@ -101,11 +101,11 @@ fn practice_returns_to_the_last_page_of_its_lesson() {
 #[test]
 fn the_arrows_open_and_leave_a_list() {
     let mut state = keys("end →");
-    assert_eq!(state.home.open_section_name, Some(MORE_SECTION));
+    assert_eq!(state.home.section, Some(Section::More));
     play(&mut state, "↓*3 →");
-    assert_eq!(state.home.open_section_name, Some(LABS_SECTION));
+    assert_eq!(state.home.section, Some(Section::Labs));
     play(&mut state, "backspace");
-    assert_eq!((state.home.open_section_name, state.home.selected), (Some(MORE_SECTION), 3));
+    assert_eq!((state.home.section, state.home.selected), (Some(Section::More), 3));
     play(&mut state, "←");
     assert_eq!(selection(&state), ["practice", "more"]);
 }
@@ -114,9 +114,9 @@ fn the_arrows_open_and_leave_a_list() {
 fn a_section_that_no_list_has_opened_leads_to_the_one_that_has_it() {
     let mut state = keys("");
     navigation::show_home(&mut state);
-    state.home.open_section_name = Some(LABS_SECTION);
+    state.home.section = Some(Section::Labs);
     play(&mut state, "esc");
-    assert_eq!((state.home.open_section_name, selection(&state)[1]), (Some(MORE_SECTION), LABS_SECTION));
+    assert_eq!((state.home.section, selection(&state)[1]), (Some(Section::More), "labs"));
 }
 
 #[test]

@@ -140,7 +140,7 @@ fn esc_is_labeled_home_only_if_it_leads_to_the_main_list() {
 
         press_without_frames(&mut app, "esc");
         assert!(app.is_home(), "{keys}");
-        let is_main_list = app.home.open_section_name.is_none() && app.home.search.is_none();
+        let is_main_list = app.home.section.is_none() && app.home.search.is_none();
         assert!(footer.contains(if is_main_list { "esc home" } else { "esc close" }), "{keys}: {footer}");
     }
 }

@@ -8,7 +8,7 @@ use synod::i18n::Language;
 use synod::storage::settings::Settings;
 use synod::teaching::lesson::library;
 use synod::tui::app::update;
-use synod::tui::home::{HomeItem, PRACTICE_SECTION, navigation};
+use synod::tui::home::{HomeItem, Section, navigation};
 use synod::tui::lab::overlay::Overlay;
 use synod::tui::theme::ThemeName;
 
@@ -93,7 +93,7 @@ fn the_home_screen_opens_a_situation_or_a_section_that_it_has_found() {
 
     let mut app = home_search("quiz");
     press(&mut app, "enter");
-    assert!(app.home.search.is_none() && app.home.open_section_name == Some(PRACTICE_SECTION));
+    assert!(app.home.search.is_none() && app.home.section == Some(Section::Practice));
 }
 
 #[test]
