@@ -26,7 +26,7 @@ pub(crate) fn home_binding(state: &State, code: KeyCode) -> Option<Binding> {
         }
         KeyCode::Char(digit @ '1'..='9') => {
             let has_key = |item: &HomeItem| matches!(item, HomeItem::ClaimVerdict(key, _) if *key == digit);
-            let index = home.items(state.language).iter().position(has_key)?;
+            let index = home.items().iter().position(has_key)?;
             // As in a lesson, a digit only selects.
             bind("keys.choose", UiCommand::MoveSelection { by: home.distance_to(index) })
         }

@@ -51,7 +51,7 @@ impl Home {
         self.practice_protocol = place.rules_of;
         self.search = place.filter;
 
-        let items = self.shown_items();
+        let items = self.items();
         let has_kind = |item: &HomeItem| Some(item.kind()) == place.kind;
         let is_in_its_row = place.selected == NO_SELECTION || items.get(place.selected).is_some_and(has_kind);
         self.selected = if is_in_its_row {
@@ -76,7 +76,7 @@ impl Home {
     }
 
     /// Selects the first item that is wanted, or else the first of all.
-    pub(super) fn select(&mut self, is_wanted: impl Fn(&HomeItem) -> bool) {
-        self.selected = self.shown_items().iter().position(is_wanted).unwrap_or(0);
+    pub fn select(&mut self, is_wanted: impl Fn(&HomeItem) -> bool) {
+        self.selected = self.items().iter().position(is_wanted).unwrap_or(0);
     }
 }

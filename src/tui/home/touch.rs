@@ -64,10 +64,7 @@ fn show_course_page(panel: &mut Panel, state: &State, page: Section) {
     add_items(panel, state);
 
     if state.home.is_asking() {
-        let has_answer = matches!(
-            state.home.items(state.language).get(state.home.selected),
-            Some(HomeItem::ClaimVerdict(..))
-        );
+        let has_answer = matches!(state.home.selected_item(), Some(HomeItem::ClaimVerdict(..)));
         panel.controls = vec![vec![Item::main_button(
             catalog.get("keys.answer"),
             has_answer.then_some(UiCommand::OpenSelected),
@@ -99,7 +96,7 @@ fn add_items(panel: &mut Panel, state: &State) {
         panel.add([Item::text(Look::Dim, state.catalog().get(state.home.empty_text()))]);
     }
 
-    let items = state.home.items(state.language);
+    let items = state.home.items();
     let legend = lines::status_legend(state);
     for (index, (line, item)) in lines.into_iter().zip(items).enumerate() {
         let selected = index == state.home.selected;

@@ -122,7 +122,7 @@ fn select_item(state: &mut State, index: usize) -> Option<usize> {
     } else if let Some(screen) = state.screens.tradeoffs_mut() {
         screen.select_entry(index, catalog)
     } else {
-        let has_item = state.is_home() && index < state.home.items(state.language).len();
+        let has_item = state.is_home() && index < state.home.items().len();
         has_item.then(|| replace(&mut state.home.selected, index))
     }
 }

@@ -13,7 +13,7 @@ use synod::tui::home::{HomeItem, Section};
 const SMALL: (u16, u16) = (80, 24);
 
 fn kinds(state: &State) -> Vec<&'static str> {
-    state.home.items(state.language).into_iter().map(HomeItem::kind).collect()
+    state.home.items().into_iter().map(HomeItem::kind).collect()
 }
 
 /// Opens the first item of each of these kinds, one after the other.
@@ -84,7 +84,7 @@ fn a_run_that_was_left_comes_last_and_displaces_no_item() {
 
 /// Checks the open list and every list below it. Returns the number of titles.
 fn assert_titles_are_whole(state: &mut State) -> usize {
-    let items = state.home.items(state.language);
+    let items = state.home.items();
     let mut checked = items.len();
     for (index, item) in items.into_iter().enumerate() {
         state.home.selected = index;

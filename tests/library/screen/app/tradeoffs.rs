@@ -237,7 +237,7 @@ fn the_search_finds_each_question() {
             app.paste(question.title.get(language));
             let is_it =
                 |item: &HomeItem| matches!(item, HomeItem::Tradeoff(found) if found.id == question.id);
-            assert!(app.home.items(language).iter().take(3).any(is_it), "{}", narrow_screen(&mut app));
+            assert!(app.home.items().iter().take(3).any(is_it), "{}", narrow_screen(&mut app));
         }
     }
 }

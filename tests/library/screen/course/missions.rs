@@ -163,7 +163,7 @@ fn the_search_finds_each_mission_by_its_title() {
             app.paste(mission.title(language));
             let is_wanted =
                 |item: &HomeItem| matches!(item, HomeItem::Mission(found) if found.task == mission.task);
-            assert!(app.home.items(language).iter().take(3).any(is_wanted), "{}", mission.title(language));
+            assert!(app.home.items().iter().take(3).any(is_wanted), "{}", mission.title(language));
             press(&mut app, "esc");
         }
     }
@@ -375,7 +375,7 @@ fn most_of_a_title_finds_its_mission_first() {
             press(&mut app, "/");
             app.paste(&start);
 
-            let first = app.home.items(language)[0];
+            let first = app.home.items()[0];
             assert!(matches!(first, HomeItem::Mission(found) if found.task == mission.task), "{start}");
             press(&mut app, "esc");
         }

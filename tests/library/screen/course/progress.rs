@@ -150,7 +150,7 @@ fn the_practice_menu_and_the_rules_of_a_protocol_fit() {
 fn the_outages_begin_in_production_and_each_says_what_it_needs() {
     let mut state = after(&[], Language::En);
     crate::screen::app::home::open(&mut state, &["more", "incidents"]);
-    let listed = state.home.items(Language::En).iter().filter(|item| item.kind() == "lesson").count();
+    let listed = state.home.items().iter().filter(|item| item.kind() == "lesson").count();
     assert_eq!(listed, synod::session::incidents::incidents().count());
     press(&mut state, "enter");
     let seen = text(&mut state);

@@ -45,7 +45,7 @@ impl Program {
     /// The script of the run that *Resume your run* opens.
     fn resumed(&mut self) -> String {
         update::perform(&mut self.state, UiCommand::Home);
-        navigation::select(&mut self.state, |item| matches!(item, HomeItem::PreviousLab));
+        self.state.home.select(|item| matches!(item, HomeItem::PreviousLab));
         play(&mut self.state, "enter");
         self.state.screens.lab().unwrap().run.session().script()
     }

@@ -13,7 +13,7 @@ fn keys(keys: &str) -> State {
 }
 
 fn kinds(state: &State) -> Vec<&'static str> {
-    state.home.items(state.language).into_iter().map(HomeItem::kind).collect()
+    state.home.items().into_iter().map(HomeItem::kind).collect()
 }
 
 /// The kinds of the item above the selected one, and of that one.

@@ -39,7 +39,7 @@ fn every_screen_lists_the_same_lessons_first() {
         let cards = library::find(query, Language::En);
         let titles: Vec<&str> = cards.iter().map(|card| card.title(Language::En)).collect();
 
-        let items = home_search(query).home.items(Language::En);
+        let items = home_search(query).home.items();
         let at_home = items.iter().filter_map(|item| match item {
             HomeItem::Lesson(card) => Some(card.title(Language::En)),
             _ => None,
@@ -85,7 +85,7 @@ fn a_theme_is_chosen_by_its_name() {
 #[test]
 fn the_home_screen_opens_a_situation_or_a_section_that_it_has_found() {
     let mut app = home_search("dueling proposers");
-    let items = app.home.items(Language::En);
+    let items = app.home.items();
     app.home.selected = items.iter().position(|item| matches!(item, HomeItem::Situation(_))).unwrap();
     assert!(screen(&mut app, (80, 24)).contains("Two proposers compete (Paxos)"));
     press(&mut app, "enter");

@@ -275,7 +275,7 @@ fn the_list_has_fifty_runs_of_the_newest_two_hundred_journals_and_says_where_old
         let mut app = start(folder.path());
         open(&mut app, &["more", "earlier-runs"]);
 
-        assert_eq!(app.home.items(app.language).len(), rows + usize::from(has_older));
+        assert_eq!(app.home.items().len(), rows + usize::from(has_older));
         if has_older {
             press_without_frames(&mut app, "end enter");
             assert_says(&mut app, NARROW, ["Older runs are in", "更早的运行保存在"]);

@@ -149,7 +149,7 @@ fn a_reload_keeps_every_run_of_the_lab_and_lists_none_twice() {
 
     let mut app = App(home(&folder));
     crate::screen::app::home::open(&mut app, &["more", "earlier-runs"]);
-    assert_eq!(app.home.items(app.language).len(), 2, "{:?}", screen_reader_lines(&app));
+    assert_eq!(app.home.items().len(), 2, "{:?}", screen_reader_lines(&app));
 }
 
 #[test]
