@@ -8,7 +8,7 @@ use crate::model::{Diagnostic, UiText};
 use crate::storage::files::{self, stamp};
 use crate::teaching::lesson::file::LessonProblem;
 use crate::teaching::lesson::{Lesson, Runner};
-use crate::tui::app::State;
+use crate::tui::app::{State, own_lesson};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -37,10 +37,7 @@ pub fn poll(state: &mut State) -> bool {
     let watched = watched.clone();
     let notice = match read(&watched.file) {
         Ok(runner) => show(state, runner, watched),
-        Err(fault) => {
-            let problem = state.catalog().format(&fault.diagnostic.message);
-            UiText::plain("keys.fault").with("line", fault.line).with("what", problem)
-        }
+        Err(fault) => own_lesson::describe_problem(state, &fault).message,
     };
     state.notice = Some(notice);
     true

@@ -115,12 +115,7 @@ fn open_lab_if_ready(state: &mut State) {
 
 fn open_lesson(state: &mut State) {
     let Some(screen) = state.screens.close_tradeoffs() else { return };
-    let opened = crate::teaching::lesson::lesson(&screen.question.lesson).and_then(|lesson| {
-        crate::tui::lesson::update::open(state, lesson, None).map_err(|fault| fault.diagnostic)
-    });
-    if let Err(error) = opened {
-        state.notice = Some(error.message);
-    }
+    crate::tui::lesson::update::open_by_id(state, &screen.question.lesson);
 
     match state.screens.lesson_mut() {
         Some(lesson) => {

@@ -5,10 +5,10 @@
 use super::{continue_on_exam_track, new_screen, open, show};
 use crate::catalog::{self, Setup};
 use crate::session::Session;
-use crate::teaching::lesson::Lesson;
 use crate::teaching::lesson::course::NextInCourse;
 use crate::teaching::lesson::library::LessonCard;
 use crate::teaching::lesson::runner::{Page, Runner};
+use crate::teaching::lesson::{Lesson, lesson};
 use crate::teaching::progress::course::next_after_lesson;
 use crate::tui::app::screens::Screen;
 use crate::tui::app::{State, store};
@@ -35,14 +35,18 @@ pub fn open_next(state: &mut State) {
     }
 }
 
+/// Opens a built-in lesson or an incident where it was left, or shows why that fails.
+pub(crate) fn open_by_id(state: &mut State, id: &str) {
+    let opened = lesson(id).and_then(|lesson| open(state, lesson, None).map_err(|fault| fault.diagnostic));
+    if let Err(error) = opened {
+        state.notice = Some(error.message);
+    }
+}
+
 /// Opens a lesson, or one of the course's pages on the home screen.
 pub(crate) fn open_in_course(state: &mut State, next: NextInCourse) {
     match next {
-        NextInCourse::Lesson(card) => {
-            if let Err(fault) = open(state, card.lesson(), None) {
-                state.notice = Some(fault.diagnostic.message);
-            }
-        }
+        NextInCourse::Lesson(card) => open_by_id(state, &card.id),
         // Practice opens those itself.
         NextInCourse::Cases(_) => {}
         NextInCourse::PartScore(part) => {
