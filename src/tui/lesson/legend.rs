@@ -95,7 +95,7 @@ impl LessonScreen {
             return marks;
         }
 
-        let twin = self.twin_diagram.as_ref().map(|diagram| (diagram, &self.twin_board_state));
+        let twin = self.twin.as_ref().map(|twin| (&twin.diagram, &twin.board_state));
         for (diagram, overview) in [(&self.diagram, &self.board_state)].into_iter().chain(twin) {
             for arrow in overview.trail.iter().flat_map(|row| &row.arrows) {
                 if arrow.outcome == MessageOutcome::Lost {

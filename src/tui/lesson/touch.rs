@@ -135,7 +135,7 @@ fn picture_size(screen: &LessonScreen, items: &[SheetItem]) -> PictureSize {
         PictureSize::Hidden
     } else if has_table {
         PictureSize::Small
-    } else if screen.twin_diagram.is_some() || runner.lesson().excerpt_of_task(position.task).is_some() {
+    } else if screen.twin.is_some() || runner.lesson().excerpt_of_task(position.task).is_some() {
         PictureSize::Tall
     } else {
         PictureSize::Half

@@ -25,7 +25,7 @@ use std::sync::Arc;
 
 /// The diagram and the overview of one run.
 #[derive(Clone, Debug)]
-pub(crate) struct RunView {
+pub struct RunView {
     pub diagram: Diagram,
     pub board_state: BoardState,
 }

@@ -185,7 +185,8 @@ fn an_open_question_shows_no_count_and_no_verdict() {
         for (index, _) in lesson.tasks.iter().enumerate().filter(|(_, task)| task.kind == TaskKind::Predict) {
             page.runner.go_to(index);
             enter_page(page, true);
-            for overview in [&page.board_state, &page.twin_board_state] {
+            let twin = page.twin.as_ref().map(|twin| &twin.board_state);
+            for overview in [&page.board_state].into_iter().chain(twin) {
                 for round in &overview.rounds {
                     assert!(
                         round.quorum_progress.is_none() && !matches!(round.state, RoundState::Stuck(_)),

@@ -275,7 +275,7 @@ fn the_timers_of_compared_runs_have_one_scale() {
     let state = lesson_after("raft-split-vote", task, "", Language::En);
     let page = state.screens.lesson().unwrap();
 
-    let [left, right] = [&page.board_state, &page.twin_board_state].map(|overview| {
+    let [left, right] = [&page.board_state, &page.twin.as_ref().unwrap().board_state].map(|overview| {
         let cells = overview.table.columns.iter().flat_map(|column| &column.cells);
         cells.filter_map(|cell| cell.timer_progress).map(|(_, total_ms)| total_ms).collect::<Vec<_>>()
     });

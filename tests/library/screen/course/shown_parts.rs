@@ -102,7 +102,7 @@ fn missing_parts(screen: &LessonScreen, buffer: &Buffer) -> Vec<String> {
     }
 
     let mut runs = vec![(&screen.diagram, &screen.board_state)];
-    runs.extend(screen.twin_diagram.iter().map(|twin| (twin, &screen.twin_board_state)));
+    runs.extend(screen.twin.iter().map(|twin| (&twin.diagram, &twin.board_state)));
 
     let mut missing = Vec::new();
     for ((diagram, overview), stage) in runs.into_iter().zip(&layout.diagrams) {
