@@ -115,18 +115,10 @@ impl LessonScreen {
         has_more
     }
 
-    /// Turns to the page on which the hint begins, if there is one.
-    pub(super) fn turn_to_hint(&mut self) {
-        let has_hint = |page: &Vec<SheetRow>| page.iter().any(|row| row.role == TextRole::Hint);
-        self.text_page = self.text_pages().iter().position(has_hint).unwrap_or(self.text_page);
-    }
-
-    /// Turns to the page with the selected answer.
-    pub(super) fn turn_to_selection(&mut self) {
-        let has_selection = |page: &Vec<SheetRow>| {
-            page.iter().any(|row| row.role == TextRole::OpenOption { is_selected: true })
-        };
-        self.text_page = self.text_pages().iter().position(has_selection).unwrap_or(self.text_page);
+    /// Turns to the first page that has a row with this role, if there is one.
+    pub(super) fn turn_to(&mut self, role: TextRole) {
+        let has_role = |page: &Vec<SheetRow>| page.iter().any(|row| row.role == role);
+        self.text_page = self.text_pages().iter().position(has_role).unwrap_or(self.text_page);
     }
 }
 
