@@ -4,7 +4,7 @@
 //! and take their label from its binding.
 
 use super::State;
-use super::bindings::binding_of;
+use super::bindings::{binding_of, key_button};
 use super::screens::Screen;
 use crate::tui::action::{MenuKind, UiCommand};
 use crate::tui::lab::keys::LabAction;
@@ -130,9 +130,4 @@ fn other_actions(state: &State) -> Vec<Item> {
         }
         _ => Vec::new(),
     }
-}
-
-/// The button for a key. While the key does nothing, it is disabled and shows the catalog entry `otherwise`.
-fn key_button(state: &State, name: &str, key: &'static str, otherwise: &str) -> Item {
-    Item::for_binding(name, binding_of(state, key), otherwise, &state.catalog_with_node_names())
 }

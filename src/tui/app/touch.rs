@@ -126,7 +126,7 @@ fn render_step(state: &mut State, panel: &Panel, buffer: &mut Buffer) {
         }
         match state.screens.full_screen() {
             Screen::Lab(lab) => view::touch::draw(&mut painter, Context { theme, catalog, lab }),
-            Screen::Lesson(screen) => lesson::touch::draw(&mut painter, screen),
+            Screen::Lesson(screen) => lesson::view::draw_diagram(&mut painter, screen),
             Screen::Practice(practice) => practice::touch::draw(&mut painter, area, practice),
             Screen::Tradeoffs(screen) => tradeoffs::touch::draw(&mut painter, area, screen),
             _ => home::view::draw_animation(&mut painter, area, &state.home),

@@ -12,10 +12,10 @@ use crate::teaching::lesson::runner::{Page, TaskLayout, TextRows};
 use crate::teaching::lesson::sheet::{SheetItem, TextRole};
 use crate::tui::action::{LabCommand, UiCommand};
 use crate::tui::app::State;
-use crate::tui::app::bindings::{binding_of, command_of};
+use crate::tui::app::bindings::{binding_of, command_of, key_button};
 use crate::tui::lab::keys::{LabAction, lesson_actions};
 use crate::tui::lab::panes::algorithm::command::AlgorithmCommand;
-use crate::tui::widgets::paint::{Painter, to_area};
+use crate::tui::widgets::paint::to_area;
 use crate::tui::widgets::touch::text::{self, button_label, is_key};
 use crate::tui::widgets::touch::{Item, Look, Panel, PictureSize, ScreenKind};
 use ratatui::layout::Rect;
@@ -62,19 +62,9 @@ pub fn panel(state: &State, screen: &LessonScreen) -> Panel {
     } else if screen.runner.offers_best_solution() || screen.runner.is_won_without_credit() {
         panel.controls.push(vec![rewind_button(state)]);
     } else if screen.offers_comparison() {
-        panel.controls.push(vec![Item::for_binding(
-            "compare",
-            binding_of(state, "v"),
-            "keys.both-protocols",
-            catalog,
-        )]);
+        panel.controls.push(vec![key_button(state, "compare", "v", "keys.both-protocols")]);
     } else if screen.rule_bug().is_some() {
-        panel.controls.push(vec![Item::for_binding(
-            "break",
-            binding_of(state, "b"),
-            "course.break-rule",
-            catalog,
-        )]);
+        panel.controls.push(vec![key_button(state, "break", "b", "course.break-rule")]);
     }
     if screen.offered_cases().is_some() {
         let skip = Item::button("skip", catalog.get("course.skip-cases"), [UiCommand::SkipPage]);
@@ -84,8 +74,7 @@ pub fn panel(state: &State, screen: &LessonScreen) -> Panel {
         panel.controls.extend(named_break_button(state, &items).map(|button| vec![button]));
     }
     if screen.offers_solution {
-        let accept =
-            Item::for_binding("solution", binding_of(state, "enter"), "keys.watch-solution", catalog);
+        let accept = key_button(state, "solution", "enter", "keys.watch-solution");
         panel.controls.insert(0, vec![accept]);
     }
     // The texts name this button, so it has one label whether it undoes an action or turns the page.
@@ -145,19 +134,18 @@ fn picture_size(screen: &LessonScreen, items: &[SheetItem]) -> PictureSize {
 /// The button between Back and Next: the export or practice at the end, a hint during a turn, and otherwise an
 /// explanation.
 fn middle_button(state: &State, screen: &LessonScreen) -> Item {
-    let catalog = state.catalog();
-    if let export @ Some(_) = binding_of(state, "S") {
-        Item::for_binding("export", export, "browser.take-along", catalog)
+    if binding_of(state, "S").is_some() {
+        key_button(state, "export", "S", "browser.take-along")
     } else if screen.runner.position().page == Page::End {
-        Item::for_binding("practice", binding_of(state, "p"), "keys.practise", catalog)
+        key_button(state, "practice", "p", "keys.practise")
     } else if screen.is_inspecting {
-        Item::for_binding("why", binding_of(state, "i"), "keys.close", catalog)
+        key_button(state, "why", "i", "keys.close")
     } else if screen.why_explanation.is_none()
         && (screen.awaits_action() || screen.awaits_mission() || screen.runner.offers_best_solution())
     {
-        Item::for_binding("hint", binding_of(state, "H"), "keys.why", catalog)
+        key_button(state, "hint", "H", "keys.why")
     } else {
-        Item::for_binding("why", binding_of(state, "w"), "keys.why", catalog)
+        key_button(state, "why", "w", "keys.why")
     }
 }
 
@@ -231,7 +219,7 @@ fn named_break_button(state: &State, items: &[SheetItem]) -> Option<Item> {
 }
 
 fn rewind_button(state: &State) -> Item {
-    Item::for_binding("rewind", binding_of(state, "R"), "keys.rewind", state.catalog())
+    key_button(state, "rewind", "R", "keys.rewind")
 }
 
 /// A button for each action that the task needs or its text names.
@@ -285,11 +273,5 @@ pub fn update_layout(screen: &mut LessonScreen, area: Rect) {
             text_rows: TextRows::default(),
             is_outdated: false,
         });
-    }
-}
-
-pub fn draw(painter: &mut Painter<'_>, screen: &LessonScreen) {
-    if let Some(layout) = &screen.cached_layout {
-        view::draw_diagram(painter, screen, layout);
     }
 }
