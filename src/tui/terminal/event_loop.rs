@@ -30,15 +30,6 @@ pub enum ExitReason {
     Signal(i32),
 }
 
-/// Why a frame is drawn.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum FrameCause {
-    /// Time has passed. Such frames are skipped if the terminal cannot keep up.
-    Animation,
-    /// Anything else, such as input.
-    Event,
-}
-
 /// Runs the interface until the user quits or a signal arrives. `mouse` enables mouse capture. The terminal
 /// is always restored.
 ///
@@ -88,7 +79,8 @@ fn event_loop(
     let mut reader = query_terminal(state, screen)?;
     let mut last_tick = Instant::now();
     let mut must_redraw = true;
-    let mut cause = FrameCause::Event;
+    // Whether only time has passed. Such frames are skipped if the terminal cannot keep up.
+    let mut is_animating = false;
 
     loop {
         // If another thread has panicked, this call unwinds. Otherwise it returns a lock, which is not needed here.
@@ -103,8 +95,8 @@ fn event_loop(
         must_redraw |= screen.handle_job_control()?;
         must_redraw |= reload::poll(state);
         if must_redraw {
-            let is_too_slow = draw(state, screen, cause)?;
-            cause = FrameCause::Event;
+            let is_too_slow = draw(state, screen, is_animating)?;
+            is_animating = false;
             // If the connection is too slow for animations, the rest is skipped and its end is drawn.
             must_redraw = if is_too_slow { update::skip_animations(state) } else { false };
         }
@@ -122,7 +114,7 @@ fn event_loop(
         } else if tick_interval.is_none_or(|interval| last_tick.elapsed() >= interval) {
             let has_changed = tick(state, &mut last_tick);
             must_redraw |= has_changed;
-            cause = if has_changed { FrameCause::Animation } else { FrameCause::Event };
+            is_animating = has_changed;
         }
     }
 }
@@ -197,8 +189,7 @@ fn process_input(state: &mut State, screen: &mut Screen, event: &Event) -> io::R
 }
 
 /// Draws the state. Returns true if that took too long for one frame of an animation.
-fn draw(state: &mut State, screen: &mut Screen, cause: FrameCause) -> io::Result<bool> {
-    let is_animating = cause == FrameCause::Animation;
+fn draw(state: &mut State, screen: &mut Screen, is_animating: bool) -> io::Result<bool> {
     screen.draw(is_animating, |buffer| {
         view::render(state, buffer);
         state.hit_map.text_cursor
