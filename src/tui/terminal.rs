@@ -509,7 +509,7 @@ fn watch_signals(_: &Signals) -> io::Result<()> {
 ///
 /// tmux passes it on if `set-clipboard` is `on`, but not with its default, `external`; a passthrough would need an
 /// option, too. Terminals that do not know or allow OSC 52 ignore it, and there is never an answer.
-pub fn clipboard_sequence(text: &str) -> Result<String, UiText> {
+pub fn clipboard_payload(text: &str) -> Result<String, UiText> {
     if text.len() > MAX_TEXT {
         let message = UiText::plain("notice.copy-large").with("size", text.len().div_ceil(1000));
         return Err(message.with("most", MAX_TEXT / 1000));

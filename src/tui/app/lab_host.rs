@@ -36,7 +36,9 @@ pub fn perform(state: &mut State, command: LabCommand) {
         }
         LabOutcome::ChooseInLinkMatrix(choice) => choose_in_matrix(&mut state.screens, choice),
         LabOutcome::ChooseInForm(choice) => choose_in_form(&mut state.screens, choice, state.language),
-        LabOutcome::CopyToClipboard(sequence) => state.loop_request = LoopRequest::CopyToClipboard(sequence),
+        LabOutcome::SendClipboardPayload(payload) => {
+            state.loop_request = LoopRequest::SendClipboardPayload(payload)
+        }
         LabOutcome::SaveViewSettings => remember_views(state),
         LabOutcome::UndoRewind => task::undo_rewind(state),
 

@@ -16,8 +16,8 @@ pub(crate) enum LabOutcome {
     CloseOverlay,
     ChooseInLinkMatrix(LinkChoice),
     ChooseInForm(FormChoice),
-    /// Send this sequence to the terminal, which copies its text.
-    CopyToClipboard(String),
+    /// Pass this on to the terminal or the web page, which does the copying.
+    SendClipboardPayload(String),
     /// Store whether the timeline and the map are shown.
     SaveViewSettings,
     /// Return to the screen below the lab.

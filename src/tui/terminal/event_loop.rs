@@ -183,7 +183,7 @@ fn process_input(state: &mut State, screen: &mut Screen, event: &Event) -> io::R
         LoopRequest::Continue | LoopRequest::ChooseFile | LoopRequest::ShareLink => {}
         LoopRequest::Quit => return Ok(Some(ExitReason::Quit)),
         LoopRequest::Suspend => screen.suspend()?,
-        LoopRequest::CopyToClipboard(sequence) => screen.write_raw(sequence.as_bytes())?,
+        LoopRequest::SendClipboardPayload(sequence) => screen.write_raw(sequence.as_bytes())?,
     }
     Ok(None)
 }

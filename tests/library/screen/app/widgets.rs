@@ -2,7 +2,7 @@
 
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 use ratatui::style::Color;
-use synod::tui::terminal::clipboard_sequence;
+use synod::tui::terminal::clipboard_payload;
 use synod::tui::theme::{ColorDepth, ThemeName};
 use synod::tui::widgets::input::TextInput;
 
@@ -92,15 +92,15 @@ fn copying_writes_one_invisible_sequence() {
         ("领导 ✓", "6aKG5a+8IOKckw=="),
         ("\u{1b}]52;c;!\u{7}", "G101MjtjOyEH"),
     ] {
-        assert_eq!(clipboard_sequence(text).unwrap(), format!("\u{1b}]52;c;{coded}\u{1b}\\"), "{text:?}");
+        assert_eq!(clipboard_payload(text).unwrap(), format!("\u{1b}]52;c;{coded}\u{1b}\\"), "{text:?}");
     }
 }
 
 #[test]
 fn a_copy_that_a_terminal_would_drop_is_refused() {
     let most = 74_991;
-    assert!(clipboard_sequence(&"x".repeat(most)).unwrap().len() <= 100_000);
-    let said = clipboard_sequence(&"x".repeat(most + 1)).unwrap_err();
+    assert!(clipboard_payload(&"x".repeat(most)).unwrap().len() <= 100_000);
+    let said = clipboard_payload(&"x".repeat(most + 1)).unwrap_err();
     assert_eq!(said.key, "notice.copy-large");
     assert!(said.arguments.iter().all(|(_, value)| value.to_string().len() == 2), "{said:?}");
 }

@@ -80,7 +80,7 @@ fn figure_7_is_typed_read_and_watched_on_a_small_screen() {
 fn the_script_in_the_pane_is_copied_and_its_run_is_left_for_the_given_state() {
     let mut app = home_lab("raft", "`:given n1 1,2; n2 1` enter");
     let copy = |app: &mut App| match app.perform("copy") {
-        LoopRequest::CopyToClipboard(sequence) => sequence,
+        LoopRequest::SendClipboardPayload(sequence) => sequence,
         other => panic!("{other:?}"),
     };
     let saved_run = copy(&mut app);
