@@ -4,7 +4,7 @@ use super::args::WhatIfArguments;
 use super::external_server::{self, HandledSignals};
 use super::outputs::OutputKind;
 use super::report::{
-    CommandResult, EXIT_INTERRUPTED, EXIT_UNDECIDED, Failure, Output, ProgressLine, replace_file,
+    CommandResult, EXIT_INTERRUPTED, EXIT_UNDECIDED, Failure, ProgressLine, emit_json, replace_file,
 };
 use super::script;
 use crate::catalog::Setup;
@@ -65,9 +65,7 @@ pub fn run(arguments: &WhatIfArguments, ascii: bool, catalog: &'static MessageCa
     if let Some(printer) = printer {
         printer.finish(&report)?;
     } else if error.as_ref().is_none_or(|error| error.timeout_error().is_some()) || has_finding {
-        let mut out = Output::new();
-        out.json(&json::of(&report, setup, catalog)?.to_string());
-        out.close()?;
+        emit_json(&format!("{}\n", json::of(&report, setup, catalog)?))?;
     }
 
     match error {

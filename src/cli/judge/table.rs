@@ -5,7 +5,7 @@ use super::students::{Grades, StudentVerdict};
 use crate::checkers::judge::problems::Severity;
 use crate::checkers::judge::settlement::OptionsForVerdict;
 use crate::checkers::judge::verdict::VerdictKind;
-use crate::cli::report::{Failure, Output};
+use crate::cli::report::{self, Failure};
 use crate::i18n::MessageCatalog;
 use crate::util::text::escape_controls;
 use crate::util::text_layout::{Alignment, table};
@@ -46,19 +46,12 @@ pub(super) fn print(grades: &Grades, typed: &[String], catalog: &MessageCatalog)
     }
     lines.extend(table(&list(loose_files, catalog), Alignment::Left));
 
-    let mut out = Output::new();
-    for line in lines {
-        out.line(line);
-    }
-
     let used_labels: Vec<&Label> =
         LABELS.iter().filter(|label| rows.iter().any(|row| row.severity == Some(label.severity))).collect();
     if !used_labels.is_empty() {
-        out.line("");
+        lines.push(String::new());
     }
-    for label in used_labels {
-        out.line(catalog.fill(label.legend, &[]));
-    }
+    lines.extend(used_labels.iter().map(|label| catalog.fill(label.legend, &[])));
 
     let settlement =
         rows.iter().filter_map(|row| row.options_for_verdict.clone()).reduce(OptionsForVerdict::and);
@@ -68,16 +61,14 @@ pub(super) fn print(grades: &Grades, typed: &[String], catalog: &MessageCatalog)
     }
     notes.extend(skipped_files_note.as_ref().map(|text| catalog.format(text)));
     if !notes.is_empty() {
-        out.line("");
+        lines.push(String::new());
     }
-    for note in notes {
-        out.line(escape_controls(&note));
-    }
+    lines.extend(notes.iter().map(|note| escape_controls(note).into_owned()));
 
     if let Some(settlement) = &settlement {
-        out.line("");
-        out.line(catalog.fill("judge.confirm-folder", &[]));
-        out.line(format!("  {}", settling_command(settlement, typed)));
+        lines.push(String::new());
+        lines.push(catalog.fill("judge.confirm-folder", &[]));
+        lines.push(format!("  {}", settling_command(settlement, typed)));
     }
 
     if rows.iter().all(|row| row.verdict == VerdictKind::Unchecked)
@@ -85,9 +76,9 @@ pub(super) fn print(grades: &Grades, typed: &[String], catalog: &MessageCatalog)
     {
         let test = if first.test.is_empty() { &first.student } else { &first.test };
         let values = [("test", test.clone().into()), ("why", first.explanation.clone().into())];
-        out.line(catalog.fill("judge.none-read", &values));
+        lines.push(catalog.fill("judge.none-read", &values));
     }
-    out.close()
+    report::emit_lines(&lines)
 }
 
 impl StudentVerdict {
