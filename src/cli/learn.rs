@@ -11,6 +11,7 @@ use crate::model::{Datum, Diagnostic, ErrorKind, UiText, UsageError};
 use crate::session::CommandError;
 use crate::storage::files;
 use crate::storage::settings::Settings;
+use crate::teaching::lesson::cards::card;
 use crate::teaching::lesson::file::LessonProblem;
 use crate::teaching::lesson::groups;
 use crate::teaching::lesson::library::{self, library};
@@ -132,10 +133,6 @@ fn learn_as_text(
     learn_plain::run(runner, loaded.name(), store, catalog)
 }
 
-fn is_built_in(id: &str) -> bool {
-    library().iter().any(|card| card.id == id)
-}
-
 /// Whether a name is meant as a path, and not as the id of a lesson.
 fn is_path(name: &str) -> bool {
     name.ends_with(".toml") || Path::new(name).exists()
@@ -151,7 +148,7 @@ fn next_lesson(settings: &Settings) -> Result<LoadedLesson, Failure> {
 
 /// The lesson that an id, a chapter, a file or a folder stands for.
 fn find_lesson(name: &str, settings: &Settings) -> Result<LoadedLesson, Failure> {
-    if Path::new(name).is_dir() && !is_built_in(name) {
+    if Path::new(name).is_dir() && card(name).is_none() {
         return open_chapter(Path::new(name), settings);
     }
     if !is_path(name)
@@ -205,7 +202,7 @@ fn is_finished(lesson: &Lesson, progress: &Progress) -> bool {
 
 /// Loads a lesson by its id or its file name. Of the faults in a file, only the first is reported.
 pub(super) fn load_lesson(name: &str) -> Result<LoadedLesson, Failure> {
-    if is_built_in(name) || !is_path(name) {
+    if card(name).is_some() || !is_path(name) {
         return Ok(LoadedLesson { lesson: crate::teaching::lesson::lesson(name)?, file: None });
     }
 
@@ -234,7 +231,7 @@ pub fn new_lesson(
     let text = template::new(id, &Setup::new(entry), chapter, catalog)?;
 
     let file = format!("{id}.toml");
-    if is_built_in(id) {
+    if card(id).is_some() {
         return Err(Diagnostic::new(about_new_lesson("fresh.built-in", id, &file)).into());
     }
     if Path::new(&file).symlink_metadata().is_ok() {

@@ -61,12 +61,8 @@ pub fn rules(arguments: &ListArguments, catalog: &MessageCatalog) -> CommandResu
             let about = catalog.get(&format!("rule.{}.{}.about", profile.name, rule.name)).to_string();
             listing.line(format!("  {:<22} {about} [{}]", rule.name, rule.citation));
 
-            let injectable_bugs = rule.bugs;
-            let mut bugs = Vec::new();
-            for bug in injectable_bugs {
-                let bug_json = add_bug(&mut listing, bug, profile, catalog);
-                bugs.push(bug_json);
-            }
+            let bugs: Vec<Value> =
+                rule.bugs.iter().map(|bug| add_bug(&mut listing, bug, profile, catalog)).collect();
             listing.items.push(json!({
                 "protocol": profile.name, "name": rule.name, "about": about, "cite": rule.citation, "breakages": bugs,
             }));

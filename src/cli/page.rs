@@ -13,8 +13,8 @@ use super::script::open_output;
 use crate::i18n::{Language, MessageCatalog};
 use crate::model::{Diagnostic, UiText};
 use crate::session::incidents;
+use crate::teaching::lesson::cards::card;
 use crate::teaching::lesson::groups;
-use crate::teaching::lesson::library;
 use crate::tui::svg::{FONT_SIZE, FONTS};
 use crate::tui::theme::ThemeName;
 use crate::util::text::{escape_controls, escape_markup};
@@ -112,7 +112,7 @@ fn expand_groups(names: &[String]) -> Result<Vec<String>, Diagnostic> {
 /// Whether a name is the id of a built-in lesson. An incident is one too, unless a file has its name.
 fn is_built_in_lesson(name: &str) -> bool {
     let is_incident = incidents::script(name).is_some() && !Path::new(name).exists();
-    is_incident || library().iter().any(|card| card.id == name)
+    is_incident || card(name).is_some()
 }
 
 /// The whole file. The language `first` is shown first. A handout is for printing and has no scripts.

@@ -15,7 +15,6 @@ use crate::util::text::loose_spelling;
 use cluster_runs::Demonstration;
 use grading::{Grader, TestFailure};
 use results::paragraph;
-use std::io::IsTerminal;
 use std::process::ExitCode;
 use std::sync::atomic::{AtomicBool, Ordering};
 use wait::{UserAction, WatchedFiles};
@@ -53,8 +52,7 @@ pub fn run(
     }
 
     let mut grader = Grader { arguments, suite, cases: Vec::new(), ascii: global.ascii, catalog };
-    let is_terminal = std::io::stdin().is_terminal() && std::io::stdout().is_terminal();
-    if arguments.once || arguments.json || !is_terminal || is_dumb() {
+    if arguments.once || arguments.json || !lab::has_terminal() || is_dumb() {
         return Ok(match grader.run_tests()? {
             None => ExitCode::SUCCESS,
             Some(

@@ -492,7 +492,7 @@ fn watch_signals(received: &Signals) -> io::Result<()> {
             let _ = disable_raw_mode();
             std::thread::spawn(leave);
             std::thread::sleep(RESTORE_TIMEOUT);
-            std::process::exit(128 + signal);
+            std::process::exit(process_one::SIGNAL_STATUS + signal);
         }
     });
     signal_hook::flag::register(SIGCONT, received.continued.clone())?;

@@ -155,15 +155,7 @@ impl AssignedLesson {
         let missions =
             distinct(records.clone().flat_map(|record| record.solved_missions().map(String::from)));
         let exercises = distinct(records.flat_map(|record| record.exercises.iter().cloned()));
-        AssignedLesson {
-            id: name.into(),
-            lesson: None,
-            lone_mission: None,
-            questions,
-            guesses,
-            missions,
-            exercises,
-        }
+        AssignedLesson { id: name.into(), questions, guesses, missions, exercises, ..Default::default() }
     }
 
     fn record_name(&self) -> String {

@@ -2,8 +2,8 @@
 
 use crate::cli::report::{Failure, Output, stdout_columns};
 use crate::util::text_layout::wrap;
+use serde::Serialize;
 use serde_json::{Value, json};
-use strum::IntoStaticStr;
 
 /// The width without a terminal. It is so large that other programs get whole paragraphs as lines.
 const COLUMNS: usize = 10_000;
@@ -14,8 +14,8 @@ const MIN_COLUMNS: usize = 40;
 const MARGINS: usize = 4;
 
 /// How a level has ended.
-#[derive(Clone, Copy, PartialEq, Eq, IntoStaticStr)]
-#[strum(serialize_all = "kebab-case")]
+#[derive(Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
 pub enum Outcome {
     Passed,
     Failed,
@@ -36,11 +36,6 @@ impl Outcome {
             Outcome::Undecided => "?",
             Outcome::NotImplemented | Outcome::NotRun => " ",
         }
-    }
-
-    /// The name in JSON.
-    fn name(self) -> &'static str {
-        self.into()
     }
 }
 
@@ -93,7 +88,7 @@ impl Results {
             self.print(format!("  {} {number:2} {title}   {note}", outcome.sign()).trim_end());
         }
 
-        let mut level = json!({"level": number, "name": name, "title": title, "result": outcome.name()});
+        let mut level = json!({"level": number, "name": name, "title": title, "result": outcome});
         for (field, value) in json_fields {
             level[field] = value;
         }

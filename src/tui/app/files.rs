@@ -10,7 +10,7 @@ use crate::checkers::judge::{input, verdict};
 use crate::model::decoding::decode;
 use crate::model::{Diagnostic, UiText};
 use crate::session::Session;
-use crate::storage::files::{self, AtomicFile};
+use crate::storage::files;
 use crate::teaching::progress::record::Progress;
 use crate::teaching::progress::store::{FILE, read_for_import};
 use crate::tui::home::navigation::show_home;
@@ -129,9 +129,7 @@ pub fn export_progress(state: &mut State) {
         return;
     }
 
-    let text = progress.to_toml();
-    let overwrite = true;
-    let written = AtomicFile::open(Path::new(FILE)).and_then(|file| file.write(&text, overwrite));
+    let written = files::replace(Path::new(FILE), &progress.to_toml());
     state.notice = Some(match written {
         Ok(()) => UiText::plain("browser.taken"),
         Err(error) => error.message,

@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, LazyLock};
 
 /// A shell reports this plus the number of the signal that has ended a program.
-const SIGNAL_STATUS: i32 = 128;
+pub(crate) const SIGNAL_STATUS: i32 = 128;
 
 /// Each signal, and whether it ends the process at once.
 static ENDING: LazyLock<[(i32, Arc<AtomicBool>); 2]> =
