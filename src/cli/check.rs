@@ -42,7 +42,7 @@ struct CheckedFile<'a> {
     /// `None` if the file could not be read as a lesson.
     lesson: Option<Arc<Lesson>>,
     /// The faults that were found, and the searches that were run.
-    proof: CheckReport,
+    report: CheckReport,
     conclusions: Vec<TestedConclusion>,
 }
 
@@ -101,7 +101,7 @@ impl Results<'_> {
     /// Adds the faults of a file, and the result of its lesson if none of them is an error.
     fn add_file(&mut self, checked: &CheckedFile<'_>) {
         let errors_before = self.errors;
-        for problem in &checked.proof.problems {
+        for problem in &checked.report.problems {
             self.add_problem(checked, problem);
         }
 
@@ -175,14 +175,14 @@ fn check_all(sources: &[SourceFile]) -> Vec<CheckedFile<'_>> {
             Some(lesson) if is_valid_draft => check::test_conclusions(lesson, check::SOLUTION_VARIANTS),
             _ => Vec::new(),
         };
-        CheckedFile { source, file, lesson, proof: report, conclusions }
+        CheckedFile { source, file, lesson, report, conclusions }
     });
 
     let references: Vec<LessonToCheck<'_>> = checked.iter().map(CheckedFile::reference).collect();
     let problems_by_file = cross_references::check(&references, &other_built_in_ids(sources));
     for (file, problems) in checked.iter_mut().zip(problems_by_file) {
-        file.proof.problems.extend(problems);
-        file.proof.problems.sort_by_key(LessonProblem::position);
+        file.report.problems.extend(problems);
+        file.report.problems.sort_by_key(LessonProblem::position);
     }
     checked
 }
@@ -225,7 +225,7 @@ fn describe_lesson(lesson: &Lesson, checked: &CheckedFile<'_>, catalog: &Message
     let values = [("word", name.into()), ("tasks", lesson.tasks.len().into()), ("claims", claims.into())];
     let mut text = catalog.fill("check.proved", &values) + "\n";
 
-    for CompletedSearch { id, states, bounds } in &checked.proof.searches {
+    for CompletedSearch { id, states, bounds } in &checked.report.searches {
         // The search without an id is the one for the par: the fewest events that solve the lesson.
         let id = id.as_deref().unwrap_or("par").to_string();
         let values = [("word", id.into()), ("states", (*states).into()), ("bounds", bounds.clone().into())];

@@ -185,8 +185,8 @@ impl<'a> DraftCommandLine<'a> {
         }
 
         // Or it may only label an argument, as in `try --server raft.py`.
-        let slot = RecognizedWord::of(&value).and_then(|known| position_for(self.name(), known.kind));
-        if slot == Some(ArgumentPosition::Positional) { self.add_word(&value) } else { Err(DoesNotFit) }
+        let position = RecognizedWord::of(&value).and_then(|known| position_for(self.name(), known.kind));
+        if position == Some(ArgumentPosition::Positional) { self.add_word(&value) } else { Err(DoesNotFit) }
     }
 
     /// Replaces words that describe a lesson, such as `split brain`, with the id of the best match. A number stands for

@@ -18,7 +18,7 @@ pub enum ArgumentPosition {
 /// Where a command takes a kind of word, if it takes it at all.
 pub fn position_for(command: &str, kind: WordKind) -> Option<ArgumentPosition> {
     let runs_cluster = RUN_A_CLUSTER.contains(&command);
-    let slot = match (kind, command) {
+    let position = match (kind, command) {
         (WordKind::Protocol, "new-lesson") => ArgumentPosition::ValueOfFlag("--protocol"),
         (WordKind::Protocol, "write" | "try" | "practice" | "rules" | "facts") => {
             ArgumentPosition::Positional
@@ -45,7 +45,7 @@ pub fn position_for(command: &str, kind: WordKind) -> Option<ArgumentPosition> {
         (WordKind::Number, _) if runs_cluster => ArgumentPosition::ValueOfFlag("--nodes"),
         _ => return None,
     };
-    Some(slot)
+    Some(position)
 }
 
 /// Whether a command takes a kind of word anywhere.

@@ -124,14 +124,14 @@ fn mentions_key(block: &Block) -> bool {
 }
 
 /// The class of a paragraph, or `None` if it is left out.
-fn class_of(tone: TextRole, blocks: &[Block], runner: &Runner) -> Option<&'static str> {
+fn class_of(role: TextRole, blocks: &[Block], runner: &Runner) -> Option<&'static str> {
     let page = runner.position().page;
 
     // Beside an animation, earlier text is repeated only if it is a question.
     let hides_earlier_text =
         matches!(page, Page::Animation { .. }) && runner.task().kind != TaskKind::Predict;
 
-    match tone {
+    match role {
         // The options of a question.
         TextRole::OpenOption { .. }
         | TextRole::Answer { .. }
@@ -155,7 +155,7 @@ fn class_of(tone: TextRole, blocks: &[Block], runner: &Runner) -> Option<&'stati
 
 /// The paragraphs of the last page: the exam question and its model answer.
 fn exam_paragraphs(runner: &Runner) -> Vec<Paragraph> {
-    let paragraphs = runner.exam_text().into_iter().map(|(tone, blocks)| match tone {
+    let paragraphs = runner.exam_text().into_iter().map(|(role, blocks)| match role {
         TextRole::EarlierText => ("was", blocks),
         TextRole::Explanation => ("tell", blocks),
         _ => ("say", blocks),

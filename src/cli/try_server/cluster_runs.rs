@@ -133,8 +133,8 @@ impl Grader<'_> {
     fn explain_run(&self, finding: &FailingRun, results: &mut Results) -> Result<(), Failure> {
         results.add_paragraph(&self.verdict(finding));
         results.add_line("");
-        let table = PrintableRun::of(finding, self.ascii, self.catalog)?;
-        for line in table.diagram.lines() {
+        let run = PrintableRun::of(finding, self.ascii, self.catalog)?;
+        for line in run.diagram.lines() {
             results.add_line(line);
         }
 
@@ -146,7 +146,7 @@ impl Grader<'_> {
         }
 
         results.add_paragraph(self.catalog.get("try.final-state"));
-        for line in &table.final_node_lines {
+        for line in &run.final_node_lines {
             results.add_line(line);
         }
         Ok(())

@@ -236,21 +236,21 @@ impl<'a> Printer<'a> {
     /// Prints the cluster of a failing run, its diagram and its final state.
     fn print_run(&mut self, finding: &FailingRun) -> Result<(), Failure> {
         let catalog = self.catalog;
-        let table = PrintableRun::of(finding, self.ascii, catalog)?;
+        let run = PrintableRun::of(finding, self.ascii, catalog)?;
         self.print_indented(
             &catalog.fill("what-if.cluster", &[("line", finding.setup.versioned_cluster_command().into())]),
         );
         self.out.line("");
 
-        self.out.write_escaped(&table.diagram);
-        if table.hidden_steps > 0 {
+        self.out.write_escaped(&run.diagram);
+        if run.hidden_steps > 0 {
             self.print_indented(
-                &catalog.fill("what-if.more-attempts", &[("count", table.hidden_steps.into())]),
+                &catalog.fill("what-if.more-attempts", &[("count", run.hidden_steps.into())]),
             );
         }
         self.out.line("");
 
-        for (index, line) in table.final_node_lines.iter().enumerate() {
+        for (index, line) in run.final_node_lines.iter().enumerate() {
             let line = if self.ascii { ascii_punctuation(line) } else { line.clone() };
             if index == 0 {
                 self.print_labeled("what-if.end", &line);

@@ -109,7 +109,7 @@ fn sheet_lines(items: &[SheetItem]) -> Vec<String> {
 fn sheet_line(item: &SheetItem) -> String {
     let key = if item.key.is_empty() { String::new() } else { format!("{}: ", item.key) };
     let text = plain_lines(&item.blocks).join(" ");
-    // The flag of a tone says whether an answer is correct, a goal is reached, or an option is selected.
+    // The flag of a role says whether an answer is correct, a goal is reached, or an option is selected.
     let mark = match item.role {
         TextRole::Answer { is_correct: true }
         | TextRole::CorrectOption

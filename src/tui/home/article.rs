@@ -31,10 +31,10 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, state: &State) {
             heading_above(index, catalog).map(|heading| SheetItem::plain(TextRole::Important, heading)),
         );
 
-        let tone = TextRole::OpenOption { is_selected: index == state.home.selected };
+        let role = TextRole::OpenOption { is_selected: index == state.home.selected };
         let (mark, _) = verdict_mark(state, statement.verdict);
         let mark = if state.home.fact_check.is_unjudged(statement) { "?" } else { mark };
-        let item = SheetItem::plain(tone, statement.text(catalog.language));
+        let item = SheetItem::plain(role, statement.text(catalog.language));
         items.push(item.with_key(mark, Click::ChooseOption { index }));
     }
 
@@ -139,11 +139,11 @@ fn first_visible_row(rows: &[SheetRow], selected: usize, room: usize, earlier: u
 /// The verdict on a statement, the correct fact, its source, and the lesson that shows it.
 fn verdict(state: &State, statement: &Statement) -> Vec<SheetItem> {
     let catalog = state.catalog();
-    let (mark, tone) = verdict_mark(state, statement.verdict);
+    let (mark, role) = verdict_mark(state, statement.verdict);
     let name = verdict_name(statement.verdict, catalog);
 
     let mut items = vec![
-        SheetItem::plain(tone, name).with_key(mark, Click::None),
+        SheetItem::plain(role, name).with_key(mark, Click::None),
         SheetItem::plain(TextRole::Important, statement.correct_fact(catalog.language)),
         SheetItem::plain(TextRole::EarlierText, format!("§{}   {}", statement.section, statement.source)),
     ];
@@ -153,7 +153,7 @@ fn verdict(state: &State, statement: &Statement) -> Vec<SheetItem> {
     items
 }
 
-/// The symbol and the tone that stand for a verdict.
+/// The symbol and the role that stand for a verdict.
 fn verdict_mark(state: &State, verdict: StatementVerdict) -> (&'static str, TextRole) {
     let glyphs = state.theme.glyphs;
     match verdict {

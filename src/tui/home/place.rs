@@ -4,9 +4,9 @@ use super::{Home, HomeItem, HomeSearch, NO_SELECTION, Section};
 
 #[derive(Debug)]
 pub(super) struct Place {
-    open: Option<Section>,
-    rules_of: Option<&'static str>,
-    filter: Option<HomeSearch>,
+    section: Option<Section>,
+    practice_protocol: Option<&'static str>,
+    search: Option<HomeSearch>,
     selected: usize,
     /// The kind of the selected item, by which it is found if other rows come or go.
     kind: Option<&'static str>,
@@ -15,16 +15,17 @@ pub(super) struct Place {
 impl Home {
     /// Whether a section is open, or `esc` will return to it.
     pub(super) fn has_place_in(&self, section: Section) -> bool {
-        self.section == Some(section) || self.earlier_places.iter().any(|place| place.open == Some(section))
+        self.section == Some(section)
+            || self.earlier_places.iter().any(|place| place.section == Some(section))
     }
 
     /// The place that is shown. It takes the search with it.
     pub(super) fn take_place(&mut self) -> Place {
         let kind = self.selected_item().map(HomeItem::kind);
         Place {
-            open: self.section,
-            rules_of: self.practice_protocol,
-            filter: self.search.take(),
+            section: self.section,
+            practice_protocol: self.practice_protocol,
+            search: self.search.take(),
             selected: self.selected,
             kind,
         }
@@ -47,9 +48,9 @@ impl Home {
     }
 
     pub(super) fn return_to(&mut self, place: Place) {
-        self.section = place.open;
-        self.practice_protocol = place.rules_of;
-        self.search = place.filter;
+        self.section = place.section;
+        self.practice_protocol = place.practice_protocol;
+        self.search = place.search;
 
         let items = self.items();
         let has_kind = |item: &HomeItem| Some(item.kind()) == place.kind;

@@ -16,7 +16,7 @@ use crate::tui::widgets::touch::{Item, Look, Panel, PictureSize, ScreenKind, tex
 pub fn panel(state: &State) -> Panel {
     let catalog = state.catalog();
     let home = &state.home;
-    let query = home.search.as_ref().map(|filter| filter.text());
+    let query = home.search.as_ref().map(|search| search.text());
     let close = command_of(state, "esc");
     let mut panel = Panel {
         screen: ScreenKind::Home,

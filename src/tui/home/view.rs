@@ -72,8 +72,8 @@ pub fn draw(painter: &mut Painter<'_>, area: Rect, state: &State) {
     for ((text, style), row) in header.iter().zip(list.rows()) {
         painter.put(row, (row.x, row.y), text, *style);
     }
-    if let Some(filter) = &home.search {
-        draw_query(painter, Rect { height: 1, ..list }, &filter.input);
+    if let Some(search) = &home.search {
+        draw_query(painter, Rect { height: 1, ..list }, &search.input);
     }
     draw_list(painter, below(list, header.len() as u16), &lines, home);
 }
@@ -184,10 +184,10 @@ fn header_rows(state: &State, columns: u16) -> Vec<(String, Style)> {
     let theme = state.theme;
     let mut header = Vec::new();
     let heading = match &state.home.search {
-        Some(filter) => {
+        Some(search) => {
             // The query takes this row.
             header.push((String::new(), theme.text));
-            index::uncovered_topic_notice(&filter.text(), state.catalog())
+            index::uncovered_topic_notice(&search.text(), state.catalog())
         }
         None => Some(breadcrumb(state).unwrap_or_else(|| course_pages::headline(state))),
     };
@@ -271,7 +271,7 @@ fn fitting_detail(detail: &str, room: usize) -> Option<&str> {
 
 /// The selected item with its description.
 pub fn screen_reader_lines(state: &State) -> Vec<String> {
-    let query = state.home.search.as_ref().map(|filter| format!("/ {}", filter.text()));
+    let query = state.home.search.as_ref().map(|search| format!("/ {}", search.text()));
     let mut texts = Vec::from_iter(query.or_else(|| breadcrumb(state)));
     if state.home.course_page().is_some() {
         texts.extend(course_pages::text(state).iter().flat_map(|item| markup::plain_lines(&item.blocks)));
