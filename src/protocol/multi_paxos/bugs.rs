@@ -1,8 +1,4 @@
 //! Injected bugs of Multi-Paxos. Those that do not depend on slots are shared with single-decree Paxos.
-//!
-//! See [`Effects::because`] for how a mistake in a slot is recorded for the explanation.
-//!
-//! [`Effects::because`]: crate::protocol::Effects::because
 
 use super::fields::{Accepted, PROMISED, PROPOSER, SLOTS};
 use super::{Disk, Out, Proposer, SlotMap, SlotProposal, SlotValue};

@@ -3,8 +3,6 @@
 //! A node runs [`step`] while any bug is enabled. The handlers here share their helpers with the correct ones, and a
 //! test checks that both behave the same when no bug is enabled. A new bug is a row in [`mod@rules`], a branch in the
 //! file of its role, and its messages.
-//!
-//! See [`Effects::because`] for how the bugs of all three roles are recorded for the explanation.
 
 use super::fields::{ACCEPTED, PROMISED};
 use super::{Disk, Message, Out, Paxos, rules};

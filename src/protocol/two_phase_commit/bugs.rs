@@ -1,8 +1,4 @@
 //! Injected bugs of two-phase commit. Each replaces the correct handler for the inputs that it affects.
-//!
-//! See [`Effects::because`] for how a bug in a transaction is recorded for the explanation.
-//!
-//! [`Effects::because`]: crate::protocol::Effects::because
 
 use super::coordinator::OpenTransaction;
 use super::fields::{LOCK, TRANSACTIONS};

@@ -1,8 +1,4 @@
 //! A participant: it holds an account, votes on each transaction, and follows the coordinator's decision.
-//!
-//! The calls of [`Effects::because`] only serve to explain a participant's step.
-//!
-//! [`Effects::because`]: crate::protocol::Effects::because
 
 use super::fields::{BALANCE, LOCK};
 use super::{

@@ -2,10 +2,6 @@
 //!
 //! Each of the two handlers tests the bugs in turn. The first that applies to the message answers it, and if none
 //! does, the correct handler answers.
-//!
-//! See [`Effects::because`] for how an acceptor's bug is recorded for the explanation.
-//!
-//! [`Effects::because`]: crate::protocol::Effects::because
 
 use crate::model::{Ballot, InjectedBug, NodeId, Rule};
 use crate::protocol::World;

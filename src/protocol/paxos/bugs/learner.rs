@@ -1,8 +1,4 @@
 //! Learner bugs: announcing a value that has not been chosen.
-//!
-//! See [`Effects::because`] for how a learner's bug is recorded for the explanation.
-//!
-//! [`Effects::because`]: crate::protocol::Effects::because
 
 use crate::model::{Ballot, Command, Datum, NodeId, NodeSet};
 use crate::protocol::World;

@@ -1,8 +1,6 @@
 //! Proposer bugs: reusing a ballot, skipping phase 1, settling for too few promises, and proposing the wrong value.
 //!
 //! The handlers take the same steps as the correct ones. The two functions at the end are shared with Multi-Paxos.
-//!
-//! See [`Effects::because`] for how a proposer's bug is recorded for the explanation.
 
 use crate::model::{Ballot, Command, Datum, Field, InjectedBug, NodeId};
 use crate::protocol::paxos::explain::reasons::explain_ballot;

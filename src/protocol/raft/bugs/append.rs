@@ -3,10 +3,6 @@
 //! A bug is used only for a request on which it can differ from the correct steps. Several of them concern the *tail*
 //! of the follower's log, the entries after the request's last one. A correct follower deletes its tail if an entry
 //! conflicts, and keeps it otherwise.
-//!
-//! See [`Effects::because`] for how a wrong change of the log is recorded for the explanation.
-//!
-//! [`Effects::because`]: crate::protocol::Effects::because
 
 use crate::model::{Datum, Entries, InjectedBug, Rule};
 use crate::protocol::World;

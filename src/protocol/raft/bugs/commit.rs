@@ -2,10 +2,6 @@
 //!
 //! The two `buggy_*` handlers choose the rule by which a follower or a leader commits. The bugs that only change how a
 //! leader counts its majority are in [`miscount`](super::miscount).
-//!
-//! See [`Effects::because`] for how a wrong commit is recorded for the explanation.
-//!
-//! [`Effects::because`]: crate::protocol::Effects::because
 
 use crate::model::{Datum, InjectedBug, Log, NodeId};
 use crate::protocol::World;

@@ -1,10 +1,6 @@
 //! Injected bugs in how a server becomes leader: it counts the wrong votes, needs too few, or skips the election.
 //!
 //! The bugs on the side of the voter are in [`voting`](super::voting).
-//!
-//! See [`Effects::because`] for how a candidate's bug is recorded for the explanation.
-//!
-//! [`Effects::because`]: crate::protocol::Effects::because
 
 use crate::model::{NodeId, NodeSet};
 use crate::protocol::World;

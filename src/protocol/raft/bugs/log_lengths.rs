@@ -2,10 +2,6 @@
 //!
 //! After an AppendEntries, a follower sends its leader an extra message with the length of its log. The leader commits
 //! by these lengths (see [`miscount`](super::miscount)), although a log that is long enough may hold other entries.
-//!
-//! See [`Effects::because`] for how these two bugs are recorded for the explanation.
-//!
-//! [`Effects::because`]: crate::protocol::Effects::because
 
 use crate::model::{InjectedBug, NodeId};
 use crate::protocol::World;

@@ -1,8 +1,4 @@
 //! Injected bugs in the last steps of a membership change (§6).
-//!
-//! See [`Effects::because`] for how a bug in a change is recorded for the explanation.
-//!
-//! [`Effects::because`]: crate::protocol::Effects::because
 
 use crate::protocol::raft::fields::{COMMIT, LOG, ROLE};
 use crate::protocol::raft::{Out, Raft, rules};

@@ -8,10 +8,6 @@
 //! | `majority-of-live` | A majority of the servers that are up is enough. |
 //! | `length-confirm-1`, `length-confirm-3` | Reported log lengths are used instead of matchIndex. |
 //! | `commit-old-term` | The entry may be from an earlier term. |
-//!
-//! See [`Effects::because`] for how a wrong count is recorded for the explanation.
-//!
-//! [`Effects::because`]: crate::protocol::Effects::because
 
 use super::log_lengths::LengthReports;
 use crate::model::NodeSet;

@@ -2,10 +2,6 @@
 //!
 //! A node persists everything as usual. These bugs then remove from its disk what a faulty server would have kept only
 //! in memory.
-//!
-//! See [`Effects::because`] for how a loss of state is recorded for the explanation.
-//!
-//! [`Effects::because`]: crate::protocol::Effects::because
 
 use crate::model::Datum;
 use crate::protocol::raft::fields::{LOG, TERM, VOTE};

@@ -1,8 +1,4 @@
 //! An injected bug in InstallSnapshot.
-//!
-//! See [`Effects::because`] for how this bug is recorded for the explanation.
-//!
-//! [`Effects::because`]: crate::protocol::Effects::because
 
 use crate::model::{Datum, NodeId};
 use crate::protocol::raft::fields::LOG;

@@ -3,10 +3,6 @@
 //! A leader that can send but not receive prevents elections and commits nothing. With `check_quorum=on`, its
 //! [`QUORUM_TIMER`] timer restarts only when a majority, including itself, has answered a message sent since the last
 //! restart. A delayed reply does not prove that its sender still hears from the leader.
-//!
-//! The calls of [`Effects::because`] only serve to explain why a leader steps down.
-//!
-//! [`Effects::because`]: crate::protocol::Effects::because
 
 use crate::model::{NodeId, NodeSet};
 use crate::protocol::raft::fields::{ANSWERED, ROLE};

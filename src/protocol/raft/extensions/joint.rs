@@ -12,10 +12,6 @@
 //! Removed followers never receive C_new, so they time out again and again. In the paper, a server that hears from a
 //! leader disregards every RequestVote; that is `lease=on`. `joint=on` alone disregards only the term of a candidate
 //! that is outside the server's configuration and would not get its vote anyway.
-//!
-//! The calls of [`Effects::because`] only serve to explain each phase of a change.
-//!
-//! [`Effects::because`]: crate::protocol::Effects::because
 
 use super::configuration::{new_configuration, uses_joint_consensus};
 use super::membership::{ChangeRequest, Members};

@@ -3,10 +3,6 @@
 //! With `lease=on`, a node that has heard from a leader rejects all candidates until its own election timer fires. So
 //! for the minimum election timeout after a successful round was *sent*, no other node can be elected, and the leader
 //! can answer reads alone. This holds only if all clocks run at the same speed.
-//!
-//! The calls of [`Effects::because`] only serve to explain what a lease has allowed or prevented.
-//!
-//! [`Effects::because`]: crate::protocol::Effects::because
 
 use crate::model::{NodeId, TimeRange};
 use crate::protocol::World;

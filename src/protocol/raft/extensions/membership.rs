@@ -28,10 +28,6 @@
 //! stores all entries, so its votes and answers count like any other's. So two machines with data and a small one
 //! survive the loss of any one. A witness answers no reads and is never a candidate: if only it has the newest entry,
 //! there is no leader until another server with that entry is back.
-//!
-//! The calls of [`Effects::because`] only serve to explain a member's step.
-//!
-//! [`Effects::because`]: crate::protocol::Effects::because
 
 use super::client_sessions::NO_SERIAL;
 use super::configuration::{Configuration, configuration_of};

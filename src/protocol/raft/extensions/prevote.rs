@@ -6,10 +6,6 @@
 //!
 //! Requests are numbered, since an answer is about the time when it was sent. The term would not be enough: a server
 //! may ask twice about the same one, and have heard from its leader in between.
-//!
-//! The calls of [`Effects::because`] only serve to explain a pre-vote.
-//!
-//! [`Effects::because`]: crate::protocol::Effects::because
 
 use crate::model::NodeId;
 use crate::protocol::raft::fields::{HEARD_FROM_LEADER, LEADER, LEASE_ACTIVE, LOG, PREVOTES, ROLE, TERM};

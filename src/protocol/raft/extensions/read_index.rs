@@ -4,10 +4,6 @@
 //! (ReadIndex) records the commit index, and answers once a majority has replied to AppendEntries sent after the
 //! request, which proves that no newer leader existed at that time. For this, AppendEntries and its reply carry a round
 //! number. `lease` skips that round while the leader holds a [lease](super::lease).
-//!
-//! The calls of [`Effects::because`] only serve to explain a read.
-//!
-//! [`Effects::because`]: crate::protocol::Effects::because
 
 use super::client_sessions::NO_SERIAL;
 use crate::model::{Command, Key, ReadMode, ReadResult, Rule, Ticket};

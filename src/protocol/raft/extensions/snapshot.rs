@@ -6,10 +6,6 @@
 //!
 //! In the simulator, the deleted entries remain in `disk.log`, so that the guarantees can compare them.
 //! [`Disk::entries`] returns those that a real server would still have.
-//!
-//! The calls of [`Effects::because`] only serve to explain what happens to a snapshot.
-//!
-//! [`Effects::because`]: crate::protocol::Effects::because
 
 use crate::model::{Datum, Entries, NodeId, UiText};
 use crate::protocol::raft::fields::{COMMIT, LOG, ROLE, SNAPSHOT};

@@ -2,10 +2,6 @@
 //!
 //! `transfer n1>n2` makes n1 refuse requests, bring n2 up to date and then tell it to start an election at once, with a
 //! log as up-to-date as any. If n1 still leads after an election timeout, it gives up and serves clients again.
-//!
-//! The calls of [`Effects::because`] only serve to explain a transfer.
-//!
-//! [`Effects::because`]: crate::protocol::Effects::because
 
 use super::membership;
 use crate::model::{Datum, NodeId, UiText};

@@ -2,10 +2,6 @@
 //!
 //! A request first goes into a queue. At the end of each step, the leader begins the oldest one if no earlier change is
 //! still uncommitted. It appends the new configuration, which takes effect at once, and replicates it like any entry.
-//!
-//! The calls of [`Effects::because`] only serve to explain why a change begins or waits.
-//!
-//! [`Effects::because`]: crate::protocol::Effects::because
 
 use super::{ChangeRequest, Members};
 use crate::model::{Command, NodeSet, Ticket};
