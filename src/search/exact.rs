@@ -17,9 +17,7 @@
 //! `fate` applies the verdicts to the requests of clients. `reachability` asks about the past instead: whether any run
 //! leads to a given state. For Raft, `raft_plan` plans such a run and `raft_script` writes it.
 
-use crate::model::{Ballot, BrokenAssumption, Command, Datum, Event, Facts, NodeId, NodeSet};
-use crate::protocol::multi_paxos::MultiPaxos;
-use crate::protocol::{paxos::Paxos, raft::Raft};
+use crate::model::{Ballot, BrokenAssumption, Command, Datum, Event, Family, NodeSet};
 use crate::sim::Simulation;
 use std::sync::Arc;
 
@@ -125,11 +123,6 @@ pub enum NoExactOutlook {
     TooLarge,
 }
 
-/// Whether the nodes of a cluster have the type `P`.
-fn runs_protocol<P: 'static>(facts: &Facts) -> bool {
-    facts.node(NodeId::FIRST).is_some_and(|node| node.state.is::<P>())
-}
-
 impl ExactOutlook {
     /// Analyzes the state of a cluster. The cluster remembers its own bugs and lost disks, so `past` need only have any
     /// events from before it was set up.
@@ -138,9 +131,8 @@ impl ExactOutlook {
         past: impl IntoIterator<Item = &'a Event>,
     ) -> Result<ExactOutlook, NoExactOutlook> {
         let facts = sim.facts();
-        let is_raft = runs_protocol::<Raft>(&facts);
-        let is_paxos = runs_protocol::<Paxos>(&facts) || runs_protocol::<MultiPaxos>(&facts);
-        if !is_raft && !is_paxos {
+        let is_raft = facts.profile.family == Family::Raft;
+        if !is_raft && !facts.profile.family.has_proposers() {
             return Err(NoExactOutlook::Protocol);
         }
         match facts.broken_assumption().or_else(|| past.into_iter().find_map(BrokenAssumption::of)) {

@@ -9,8 +9,8 @@
 //! A [`Run`] keeps every message that was ever sent. Those that have neither arrived nor been lost are *in flight*.
 
 use super::recovery::failure::StuckReason;
-use super::recovery::run::{Family, Run, SentMessage, paxos_value};
-use crate::model::{Activity, Command, Datum, Entry, Event, NodeId, NodeSet};
+use super::recovery::run::{Run, SentMessage, paxos_value};
+use crate::model::{Activity, Command, Datum, Entry, Event, Family, NodeId, NodeSet};
 use crate::protocol::raft::Raft;
 
 mod coordinator;

@@ -7,12 +7,11 @@
 //! The text of an action is a verb phrase. Its argument `form` is 1 for "votes for n2" and 2 for "vote for n2".
 
 use crate::conformance::external_server;
-use crate::model::{AnyEnvelope, Event, NodeSet, UiText};
+use crate::model::{AnyEnvelope, Event, Family, NodeSet, UiText};
 use crate::protocol::Protocol;
 use crate::protocol::paxos::Paxos;
 use crate::protocol::raft::Raft;
 use crate::protocol::two_phase_commit::TwoPhaseCommit;
-use crate::search::recovery::run::Family;
 use crate::sim::Step;
 use serde_json::Value;
 

@@ -9,11 +9,10 @@
 use super::actions::{self, Action, FieldDifference, Weight};
 use super::failing_run::FailingRun;
 use crate::model::rule::{EXPECTED_RULE_TEXT, RECORDED_VIOLATION};
-use crate::model::{Datum, Diagnostic, Event, NodeFacts, UiText};
+use crate::model::{Datum, Diagnostic, Event, Family, NodeFacts, UiText};
 use crate::protocol::paxos::Paxos;
 use crate::protocol::paxos::roles::Role;
 use crate::protocol::raft::Raft;
-use crate::search::recovery::run::Family;
 use crate::sim::{Simulation, Step};
 
 /// A failing run, prepared for a report.
@@ -76,7 +75,7 @@ impl AnnotatedRun {
 
         // Correct servers keep different records too, so these are shown only if nothing else explains the run.
         if !finding.fails_without_change && !steps.iter().any(AnnotatedStep::shows_change) {
-            let family = Family::of(sim.profile());
+            let family = sim.profile().family;
             steps.iter_mut().for_each(|annotated| annotated.reveal_records(family));
         }
 
@@ -121,7 +120,7 @@ impl AnnotatedStep {
             && !annotated.has_bug()
         {
             let unchanged_step = unchanged.apply(event, 0).map_err(Diagnostic::new)?;
-            let family = Family::of(sim.profile());
+            let family = sim.profile().family;
             match event {
                 Event::Crash(_) => annotated.record_losses(family),
                 _ => annotated.compare(family, &unchanged_step),
@@ -207,7 +206,7 @@ fn without(actions: &[Action], excluded: &[Action]) -> Vec<Action> {
 
 /// Describes what a node stores: its log, its acceptor's state or its balance.
 pub(crate) fn describe_stored_state(node: &NodeFacts) -> UiText {
-    let mut text = match Family::of(node.profile) {
+    let mut text = match node.profile.family {
         Family::Raft => {
             let entries = actions::format_entries(&node.state_as::<Raft>().disk.log, 0);
             let entries = if entries.is_empty() { None } else { Some(entries) };

@@ -10,8 +10,8 @@
 
 use super::plan::EventKinds;
 use super::probe;
-use crate::model::{Event, NodeId, NodeSet};
-use crate::search::recovery::run::{Family, Run, SentMessage};
+use crate::model::{Event, Family, NodeId, NodeSet};
+use crate::search::recovery::run::{Run, SentMessage};
 use crate::util::rng::Rng;
 
 mod leadership;

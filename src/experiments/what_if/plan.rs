@@ -12,11 +12,11 @@
 
 use crate::catalog::Setup;
 use crate::model::config::ACCEPTOR_COUNT;
-use crate::model::{BugEffect, Diagnostic, InjectedBug, MAX_NODES, Profile, UiText};
+use crate::model::{BugEffect, Diagnostic, Family, InjectedBug, MAX_NODES, Profile, UiText};
 use crate::protocol::paxos::roles;
 use crate::protocol::raft::{CHECK_QUORUM, INITIAL_MEMBERS, JOINT, LEASE, SERIALS};
 use crate::search::recovery::harm::is_helper_invariant;
-use crate::search::recovery::run::{Family, Run, SearchContext};
+use crate::search::recovery::run::{Run, SearchContext};
 use crate::util::text::distinct;
 use std::sync::Arc;
 
@@ -171,7 +171,7 @@ pub fn clients_retry(setup: &Setup, options: &[String]) -> bool {
 }
 
 fn is_raft(setup: &Setup) -> bool {
-    Family::of(setup.profile()) == Family::Raft
+    setup.profile().family == Family::Raft
 }
 
 /// The name in `name=value`.

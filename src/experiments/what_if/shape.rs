@@ -7,11 +7,11 @@
 //! committed are part of its shape too.
 
 use super::warnings::NearViolationWarnings;
-use crate::model::{Activity, Datum, NodeFacts, NodeId};
+use crate::model::{Activity, Datum, Family, NodeFacts, NodeId};
 use crate::protocol::multi_paxos::MultiPaxos;
 use crate::protocol::paxos::{Paxos, paxos_record};
 use crate::protocol::raft::{Raft, raft_record};
-use crate::search::recovery::run::{Family, Run};
+use crate::search::recovery::run::Run;
 use siphasher::sip::SipHasher13;
 use std::collections::BTreeSet;
 use std::hash::{Hash, Hasher};

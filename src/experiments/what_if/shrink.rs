@@ -12,8 +12,8 @@
 //! original run, it must survive the shrunk run too, or the result would no longer show what the change breaks.
 
 use super::plan::{Variant, VariantRun};
-use crate::model::{AdminCommand, Command, Event, NodeId, NodeSet};
-use crate::search::recovery::run::{Family, Run, SentMessage, paxos_value};
+use crate::model::{AdminCommand, Command, Event, Family, NodeId, NodeSet};
+use crate::search::recovery::run::{Run, SentMessage, paxos_value};
 use crate::search::recovery::{self, Outcome};
 use std::ops::Range;
 

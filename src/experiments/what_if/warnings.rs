@@ -3,10 +3,10 @@
 //! Each sign is an invariant of the unchanged protocol that does not hold. That is no failure yet, because a correct
 //! variant of the protocol may not need the invariant.
 
-use crate::model::{Ballot, NodeFacts, NodeId, NodeSet};
+use crate::model::{Ballot, Family, NodeFacts, NodeId, NodeSet};
 use crate::protocol::paxos::{Paxos, paxos_record};
 use crate::protocol::raft::{Raft, raft_record};
-use crate::search::recovery::run::{Family, Run};
+use crate::search::recovery::run::Run;
 
 /// The invariants of the unchanged protocol that do not hold at the end of a run.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash)]

@@ -29,7 +29,7 @@ pub const LIVENESS: LivenessSpec = LivenessSpec {
     default_bounds: &[("max-round", "2"), ("ask", "n1,n2")],
     // How often timers may still fire in a search for progress.
     dead_end_bounds: &[("timeouts", "1")],
-    ..LivenessSpec::DEFAULT
+    ..LivenessSpec::defaults()
 };
 
 /// Whether this very request is chosen, and not just another one with the same command.

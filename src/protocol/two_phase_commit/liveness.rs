@@ -27,7 +27,7 @@ pub const LIVENESS: LivenessSpec = LivenessSpec {
     },
     // The command of the nth client in a search.
     search_request: search_transfer,
-    ..LivenessSpec::DEFAULT
+    ..LivenessSpec::defaults()
 };
 
 /// Whether a node is the coordinator of an open transaction, or a participant in doubt.

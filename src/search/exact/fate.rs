@@ -7,11 +7,8 @@
 //! Statements about the future are made only under the assumptions of the [exact verdicts](super), and agree with them.
 //! Fates are computed after every key press, so the common cases are decided without a search or a pass over a log.
 
-use super::runs_protocol;
-use crate::model::{Attempt, Command, Datum, Facts, NodeId, Request, RequestStatus};
-use crate::protocol::multi_paxos::MultiPaxos;
+use crate::model::{Attempt, Command, Datum, Facts, Family, NodeId, Request, RequestStatus};
 use crate::protocol::two_phase_commit::{TransactionState, TwoPhaseCommit};
-use crate::protocol::{passive::Passive, paxos::Paxos, raft::Raft};
 use crate::sim::Simulation;
 
 #[cfg(feature = "screen")]
@@ -62,7 +59,7 @@ impl<'a> WriteFates<'a> {
 
     /// Whether the protocol says "chosen" where others say "committed".
     pub fn says_chosen_for_committed(&self) -> bool {
-        runs_protocol::<Paxos>(self.facts) || runs_protocol::<MultiPaxos>(self.facts)
+        self.facts.profile.family.has_proposers()
     }
 
     /// The fate of an attempt, or `None` if nothing is established beyond what its client knows.
@@ -81,7 +78,8 @@ impl<'a> WriteFates<'a> {
 
     /// The first index from which no entry of a node's log can ever commit.
     pub fn first_uncommittable_index(&self, node: NodeId) -> Option<u64> {
-        if runs_protocol::<Raft>(self.facts) { self.entries.first_uncommittable_index(node) } else { None }
+        let is_raft = self.facts.profile.family == Family::Raft;
+        if is_raft { self.entries.first_uncommittable_index(node) } else { None }
     }
 
     /// What has gone wrong with a write that was confirmed to its client, if anything.
@@ -92,25 +90,26 @@ impl<'a> WriteFates<'a> {
         }
 
         let facts = self.facts;
-        if runs_protocol::<Raft>(facts) || runs_protocol::<Passive>(facts) {
-            entries::after_confirmation(facts, request, attempt.ticket)
-        } else if runs_protocol::<TwoPhaseCommit>(facts) {
-            let transaction = attempt.ticket.index;
-            split_transaction(facts, transaction)
-        } else if self.says_chosen_for_committed() {
-            values::rival_value(facts, request.reply()?)
-        } else {
-            None
+        match facts.profile.family {
+            Family::Raft | Family::PrimaryBackup => {
+                entries::after_confirmation(facts, request, attempt.ticket)
+            }
+            Family::TwoPhaseCommit => {
+                let transaction = attempt.ticket.index;
+                split_transaction(facts, transaction)
+            }
+            Family::Paxos | Family::MultiPaxos => values::rival_value(facts, request.reply()?),
+            Family::Leaderless => None,
         }
     }
 
     /// The fate of a write whose client is still waiting, or will never get a reply.
     fn without_reply(&self, request: &Request, attempt: &Attempt, is_retried: bool) -> Option<WriteFate> {
         let facts = self.facts;
-        if runs_protocol::<Raft>(facts) {
+        if facts.profile.family == Family::Raft {
             return self.entries.of_write(request, attempt.ticket);
         }
-        if runs_protocol::<Passive>(facts) {
+        if facts.profile.family == Family::PrimaryBackup {
             return entries::at_primary(facts, request, attempt);
         }
 
@@ -130,15 +129,12 @@ impl<'a> WriteFates<'a> {
             return None;
         }
 
-        if runs_protocol::<Paxos>(facts) {
-            values::in_single_decree(self.sim, facts, request)
-        } else if runs_protocol::<MultiPaxos>(facts) {
-            values::in_slots(self.sim, facts, request)
-        } else if runs_protocol::<TwoPhaseCommit>(facts) && !request.is_pending() {
+        match facts.profile.family {
+            Family::Paxos => values::in_single_decree(self.sim, facts, request),
+            Family::MultiPaxos => values::in_slots(self.sim, facts, request),
             // The coordinator replies in the step in which it commits, and a crash aborts its open transactions.
-            Some(WriteFate::NeverCommits)
-        } else {
-            None
+            Family::TwoPhaseCommit if !request.is_pending() => Some(WriteFate::NeverCommits),
+            _ => None,
         }
     }
 }

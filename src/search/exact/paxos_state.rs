@@ -7,8 +7,8 @@
 //! every acceptance.
 
 use super::acceptors::LastAccepted;
-use super::{Value, runs_protocol, value_of};
-use crate::model::{Ballot, Command, Datum, Facts, NodeId, NodeSet, majority_size};
+use super::{Value, value_of};
+use crate::model::{Ballot, Command, Datum, Facts, Family, NodeId, NodeSet, majority_size};
 use crate::protocol::multi_paxos::{self, MultiPaxos};
 use crate::protocol::paxos::message::PROPOSE;
 use crate::protocol::paxos::{Paxos, PaxosRecord, paxos_record};
@@ -124,10 +124,10 @@ fn chosen_initially<V: Clone + Ord + Into<Datum>>(ballots: &PaxosRecord<V>) -> O
 
 /// The instances of either protocol. There are none before the first value is requested or proposed.
 pub(super) fn instances(facts: &Facts) -> Vec<Instance> {
-    if runs_protocol::<MultiPaxos>(facts) {
+    if facts.profile.family == Family::MultiPaxos {
         return slots(facts);
     }
-    if !runs_protocol::<Paxos>(facts) {
+    if facts.profile.family != Family::Paxos {
         return Vec::new();
     }
 

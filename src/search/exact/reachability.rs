@@ -12,12 +12,11 @@ use super::budget::Budget;
 use super::driver::RunBuilder;
 use super::origin::{Acceptor, Origin, PlayedBallot, Proposal, origin};
 use super::paxos_state::{self, Instance, command_or_no_op};
-use super::{ballot_in, paxos, raft, raft_state, runs_protocol};
-use crate::model::{AdminCommand, Ballot, Command, Event, Facts, MessageKind, NodeId, NodeSet, UiText};
-use crate::protocol::multi_paxos::MultiPaxos;
-use crate::protocol::paxos::Paxos;
+use super::{ballot_in, paxos, raft, raft_state};
+use crate::model::{
+    AdminCommand, Ballot, Command, Event, Facts, Family, MessageKind, NodeId, NodeSet, UiText,
+};
 use crate::protocol::paxos::message::{PREPARE, PROPOSE};
-use crate::protocol::raft::Raft;
 use crate::sim::Simulation;
 use std::collections::BTreeSet;
 
@@ -68,7 +67,7 @@ pub(crate) struct WitnessRun {
 
 /// Decides whether the state in `facts` can occur.
 pub(crate) fn reachability(facts: &Facts, typed: GivenDetails, budget: &mut Budget) -> Reachability {
-    let is_raft = runs_protocol::<Raft>(facts);
+    let is_raft = facts.profile.family == Family::Raft;
     let contradiction = if is_raft { raft::contradiction(facts) } else { paxos::contradiction(facts) };
     if let Some(reason) = contradiction {
         return Reachability::Inconsistent(reason);
@@ -80,14 +79,13 @@ pub(crate) fn reachability(facts: &Facts, typed: GivenDetails, budget: &mut Budg
         return Reachability::Inconsistent(violation.text());
     }
 
-    if runs_protocol::<Paxos>(facts) {
-        of_instance(&paxos_state::single_decree(facts), facts, typed, budget)
-    } else if runs_protocol::<MultiPaxos>(facts) {
-        of_slots(facts, typed, budget)
-    } else if is_raft && raft_state::has_fixed_members(facts) {
-        Reachability::Unknown(UiText::plain("given.no-contradiction"))
-    } else {
-        Reachability::Unknown(UiText::plain("given.not-checked"))
+    match facts.profile.family {
+        Family::Paxos => of_instance(&paxos_state::single_decree(facts), facts, typed, budget),
+        Family::MultiPaxos => of_slots(facts, typed, budget),
+        Family::Raft if raft_state::has_fixed_members(facts) => {
+            Reachability::Unknown(UiText::plain("given.no-contradiction"))
+        }
+        _ => Reachability::Unknown(UiText::plain("given.not-checked")),
     }
 }
 

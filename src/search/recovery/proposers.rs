@@ -5,10 +5,9 @@
 //! decision.
 
 use super::{Outcome, Recovery, TIMEOUTS_PER_TURN, deliver_until_quiet};
-use crate::model::{NodeId, NodeSet};
+use crate::model::{Family, NodeId, NodeSet};
 use crate::protocol::multi_paxos::elections::{self, ELECTION, HEARTBEAT};
 use crate::search::recovery::failure::StuckReason;
-use crate::search::recovery::run::Family;
 
 /// How many turns each node gets to propose.
 const TURNS_PER_PROPOSER: usize = 2;

@@ -10,8 +10,8 @@ use super::failure::{Failure, Harm};
 use super::harm;
 use super::transfers::MoneyTransfers;
 use crate::model::{
-    Activity, AnyEnvelope, Command, Event, ExternalProgram, Log, MessageId, MessageKind, NodeFacts, NodeId,
-    NodeSet, Profile, ProgramError, Reason, Timer, UiText,
+    Activity, AnyEnvelope, Command, Event, ExternalProgram, Family, Log, MessageId, MessageKind, NodeFacts,
+    NodeId, NodeSet, ProgramError, Reason, Timer, UiText,
 };
 use crate::protocol::raft::Raft;
 use crate::sim::{Simulation, Step};
@@ -60,36 +60,6 @@ impl SearchContext {
             self.server_handles_restart.fetch_or(sim.has_restart_handler(node), Ordering::Relaxed);
         }
         true
-    }
-}
-
-/// The protocols differ in how a node comes to lead, and in what it means that a request is complete.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Family {
-    Raft,
-    Paxos,
-    MultiPaxos,
-    PrimaryBackup,
-    TwoPhaseCommit,
-    /// Any node takes requests, and timers repeat what was lost.
-    Leaderless,
-}
-
-impl Family {
-    pub fn of(profile: &Profile) -> Family {
-        match profile.name {
-            "raft" => Family::Raft,
-            "paxos" => Family::Paxos,
-            "multi-paxos" => Family::MultiPaxos,
-            "passive" => Family::PrimaryBackup,
-            "two-phase-commit" => Family::TwoPhaseCommit,
-            _ => Family::Leaderless,
-        }
-    }
-
-    /// Whether the nodes are proposers and acceptors, with ballots and promises.
-    pub fn has_proposers(self) -> bool {
-        matches!(self, Family::Paxos | Family::MultiPaxos)
     }
 }
 
@@ -182,7 +152,7 @@ impl Run {
         // Copies of a message are not needed, because any message can arrive again.
         messages.dedup_by_key(|message| message.id);
 
-        let family = Family::of(from.profile());
+        let family = from.profile().family;
         let nodes: Vec<NodeFacts> = from.config().node_ids().map(|node| from.node(node)).collect();
         let sees_all_transfers = family == Family::TwoPhaseCommit && from.step_count() == 0;
         let transfers = if sees_all_transfers { Some(MoneyTransfers::new(&nodes)) } else { None };

@@ -6,7 +6,7 @@ use synod::catalog::{self, ProtocolEntry, Setup};
 use synod::cli;
 use synod::i18n::Language;
 use synod::model::profile::EpochKind;
-use synod::model::{Activity, Datum, Fact, MessageKind, NodeId, Profile, RoleStatus};
+use synod::model::{Activity, Datum, Fact, Family, MessageKind, NodeId, Profile, RoleStatus};
 use synod::protocol::{self, Effects, Input, Protocol};
 use synod::session::Session;
 use synod::session::show::view_names;
@@ -14,7 +14,8 @@ use synod::sim::script::LocatedText;
 
 static CALL: MessageKind = MessageKind::new("call");
 static ECHO: MessageKind = MessageKind::new("echo");
-static PROFILE: Profile = Profile { name: "echo", message_kinds: &[&CALL, &ECHO], ..Profile::DEFAULT };
+static PROFILE: Profile =
+    Profile { name: "echo", message_kinds: &[&CALL, &ECHO], ..Profile::defaults(Family::Leaderless) };
 static ENTRY: ProtocolEntry = ProtocolEntry::of::<Echo>();
 
 /// A node that sends back what it receives.
@@ -100,7 +101,8 @@ fn an_external_protocol_has_leaders_if_it_records_them_and_counts_no_rounds() {
     let session = Session::new(Setup::new(&ENTRY)).unwrap();
     let has_leaders = |facts: &'static [Fact], epoch_kind| {
         let mut state = session.facts();
-        state.profile = Box::leak(Box::new(Profile { facts, epoch_kind, ..Profile::DEFAULT }));
+        state.profile =
+            Box::leak(Box::new(Profile { facts, epoch_kind, ..Profile::defaults(Family::Leaderless) }));
         state.has_leaders()
     };
 

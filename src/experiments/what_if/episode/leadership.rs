@@ -11,9 +11,8 @@
 use super::{Episode, RUN_START};
 use crate::experiments::what_if::shape::log_recency;
 use crate::experiments::what_if::warnings::nodes_lacking_commits;
-use crate::model::{Activity, Event, NodeId};
+use crate::model::{Activity, Event, Family, NodeId};
 use crate::protocol::raft::raft_record;
-use crate::search::recovery::run::Family;
 use std::cmp::Reverse;
 
 /// How often a node times out before it gives up its campaign.

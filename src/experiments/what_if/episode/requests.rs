@@ -5,9 +5,9 @@
 
 use super::Episode;
 use crate::model::members::MemberList;
-use crate::model::{AdminCommand, Command, Event, NodeId, NodeSet, ReadMode};
+use crate::model::{AdminCommand, Command, Event, Family, NodeId, NodeSet, ReadMode};
 use crate::search::recovery::harm::INCREMENT_COMMAND;
-use crate::search::recovery::run::{Family, paxos_value};
+use crate::search::recovery::run::paxos_value;
 
 /// The chance that a client sends the same command as an earlier one.
 const REPEATED_COMMAND_PERCENT: usize = 8;

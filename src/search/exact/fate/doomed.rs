@@ -3,16 +3,14 @@
 
 use super::WriteFates;
 use crate::model::overview::{Grid, Observation, Overview, RoundKind, RoundState, Tone, TrackedRound};
-use crate::model::{NodeSet, Ticket, UiText};
-use crate::protocol::raft::Raft;
+use crate::model::{Family, NodeSet, Ticket, UiText};
 use crate::protocol::raft::explain::safety_history::committed_log;
 use crate::search::exact::raft_state::rafts;
-use crate::search::exact::runs_protocol;
 
 impl WriteFates<'_> {
     pub fn mark_doomed_and_lost(&self, overview: &mut Overview) {
         let grid = &mut overview.table.grid;
-        if runs_protocol::<Raft>(self.facts) {
+        if self.facts.profile.family == Family::Raft {
             mark_doomed_entries(grid, self);
             note_stranded_entries(grid, self);
             stop_doomed_rounds(&mut overview.rounds, self);

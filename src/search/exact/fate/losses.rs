@@ -3,9 +3,7 @@
 use super::entries::node_has_request;
 use super::{WriteFate, WriteFates};
 use crate::model::overview::{LostEntry, Observation, Tile, Tone};
-use crate::model::{Datum, NodeNames, NodeSet, Request, UiText};
-use crate::protocol::{multi_paxos::MultiPaxos, passive::Passive, raft::Raft};
-use crate::search::exact::runs_protocol;
+use crate::model::{Datum, Family, NodeNames, NodeSet, Request, UiText};
 
 /// The number of requests for which a stale read or the loss of an unconfirmed write is still news.
 const RECENT_REQUESTS: usize = 8;
@@ -41,7 +39,7 @@ impl WriteFates<'_> {
 
     /// A write without a reply that can no longer succeed, and has no doomed entry to show it.
     fn vanished_write(&self, request: &Request) -> Option<Observation> {
-        let has_log = runs_protocol::<Raft>(self.facts) || runs_protocol::<MultiPaxos>(self.facts);
+        let has_log = matches!(self.facts.profile.family, Family::Raft | Family::MultiPaxos);
         // An earlier attempt may have succeeded.
         if !has_log || !request.earlier_attempts.is_empty() {
             return None;
@@ -60,7 +58,7 @@ impl WriteFates<'_> {
 
     /// The nodes whose log has the entry of a request.
     fn holders(&self, request: &Request) -> NodeSet {
-        if !runs_protocol::<Raft>(self.facts) && !runs_protocol::<Passive>(self.facts) {
+        if !matches!(self.facts.profile.family, Family::Raft | Family::PrimaryBackup) {
             return NodeSet::default();
         }
         let holders = self.facts.nodes.iter().filter(|node| node_has_request(node, request, request.ticket));
