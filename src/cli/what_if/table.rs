@@ -146,7 +146,7 @@ impl Writer<'_> {
         // not keep them all. `with_marks` adds those that matter.
         let moment = Timeline::of(self.history).moment_id(annotated.step.number)?;
         let mut description = StepDescriber::new(self.history).describe(moment)?;
-        description.step.clear_violations();
+        description.step.violations.clear();
         let plain_catalog = self.catalog.language.with_detail(false).catalog();
         let voters = self.finding.setup.config.acceptors().len() as u8;
         Some(result::step_result_text(&description, voters, step::SentenceLength::Brief, plain_catalog))

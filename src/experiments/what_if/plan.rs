@@ -147,13 +147,9 @@ fn from_empty_disks(setup: &Setup) -> Setup {
     plain
 }
 
-fn injected_bugs(setup: &Setup) -> &[&'static InjectedBug] {
-    &setup.injected_bugs
-}
-
 /// A setup without its injected bugs and external server, or `None` if it has neither.
 fn without_change(setup: &Setup) -> Option<Setup> {
-    if injected_bugs(setup).is_empty() && setup.program.is_none() {
+    if setup.injected_bugs.is_empty() && setup.program.is_none() {
         return None;
     }
 
@@ -193,7 +189,7 @@ fn scenarios(given: &Setup, retries: bool) -> Result<Vec<Scenario>, Diagnostic> 
     let bugs_need_more = bug_scenario.features != features || bug_scenario.setup.config != given.config;
     if bugs_need_more {
         scenarios.push(bug_scenario);
-    } else if is_raft(given) && injected_bugs(given).iter().any(|bug| has_no_known_harm(given.profile(), bug))
+    } else if is_raft(given) && given.injected_bugs.iter().any(|bug| has_no_known_harm(given.profile(), bug))
     {
         // Nothing is known about what the bug needs, so every kind of event is worth trying.
         let with_fixed_members =
@@ -223,7 +219,7 @@ fn raft_features(given: &Setup, retries: bool) -> EventKinds {
 /// Whether an injected bug breaks a rule in this row of the rule card, which groups the rules by topic.
 fn has_bug_in_row(setup: &Setup, row: &str) -> bool {
     let rules = setup.profile().rules.iter().filter(|rule| rule.row == row);
-    rules.flat_map(|rule| rule.bugs).any(|bug| injected_bugs(setup).contains(bug))
+    rules.flat_map(|rule| rule.bugs).any(|bug| setup.injected_bugs.contains(bug))
 }
 
 /// The setup with the options and events without which its bugs have no effect.
@@ -231,7 +227,7 @@ fn scenario_for_bugs(given: &Setup, features: EventKinds) -> Result<Scenario, Di
     let profile = given.profile();
     let mut scenario = Scenario { setup: given.clone(), features, weight: BUG_SCENARIO_WEIGHT };
     let mut options: Vec<&str> =
-        injected_bugs(given).iter().flat_map(|bug| needed_options(profile, bug)).collect();
+        given.injected_bugs.iter().flat_map(|bug| needed_options(profile, bug)).collect();
 
     if is_raft(given) && has_bug_in_row(given, "joint") {
         scenario.features.member_changes = true;
@@ -320,7 +316,7 @@ fn sizes_of_scenario(scenario: &Scenario, nodes: Option<u8>) -> Vec<Size> {
 
 /// The given acceptors with the usual proposers, and more acceptors if the known counterexample of a bug has more.
 fn sizes_with_acceptors(setup: &Setup, acceptors: u8) -> Vec<Size> {
-    let examples = injected_bugs(setup).iter().flat_map(|bug| setup.profile().counterexamples_of(bug));
+    let examples = setup.injected_bugs.iter().flat_map(|bug| setup.profile().counterexamples_of(bug));
     let arguments = examples.flat_map(|example| example.bounds);
     let known_counts =
         arguments.filter(|(name, _)| *name == "nodes").filter_map(|(_, count)| count.parse().ok());

@@ -113,7 +113,7 @@ impl<P: Protocol> Cluster<P> {
     fn reply_to_client(&mut self, id: NodeId, ticket: Ticket, result: CommandResult, step: &mut Step) {
         self.safety.record_acknowledgment(&result.command);
         let log_index = result.index;
-        step.add_acknowledgment(result.command.clone(), log_index);
+        step.acknowledged.push((result.command.clone(), log_index));
 
         let was_requested = self.safety.was_requested(&result.command);
         let reply = ClientReply { result, received_at: self.now() };

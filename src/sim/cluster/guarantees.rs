@@ -22,7 +22,7 @@ impl<P: Protocol> Cluster<P> {
         } else {
             self.check_guarantees(Some(&step.event), &before, &after)
         };
-        step.set_violations(violations);
+        step.violations = violations;
         step.before_and_after = Some((before, after));
     }
 

@@ -29,7 +29,7 @@ pub fn prepare_start<P: Protocol>(start: &Cluster<P>, bounds: &Bounds, goal: &dy
     // The read asks for the key that was written last.
     let last_write = start.clients().newest_first().find(|(_, request)| !request.is_read());
     let key = Key::from(last_write.map_or(DEFAULT_KEY, |(_, request)| request.command.written_key()));
-    start.safety.search_read = bounds.read_mode.map(|mode| SearchRead::new(key, mode));
+    start.safety.search_read = bounds.read_mode.map(|mode| SearchRead { key, mode });
 
     start.safety.clients = if goal.reads_clients() { Some(start.clients().clone()) } else { None };
     start
