@@ -9,7 +9,7 @@ use crate::sim::Simulation;
 use std::sync::Arc;
 
 /// A cluster, and the events that have been applied to it.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct RunBuilder {
     pub sim: Box<dyn Simulation>,
     pub events: Vec<Event>,
@@ -23,10 +23,6 @@ impl RunBuilder {
             driver.apply(event)?;
         }
         Some(driver)
-    }
-
-    pub fn fork(&self) -> RunBuilder {
-        RunBuilder { sim: self.sim.fork(), events: self.events.clone() }
     }
 
     /// Applies an event. Returns `None` if it is impossible.

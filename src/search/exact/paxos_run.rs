@@ -184,7 +184,7 @@ impl RunBuilder {
     /// Starts a ballot that is higher than all promises, and continues it so that acceptors accept the wanted value.
     fn with_new_ballot(&self, goal: &Goal<'_>) -> Option<RunBuilder> {
         let proposer = self.node_with_highest_promise()?;
-        let mut driver = self.fork();
+        let mut driver = self.clone();
 
         // The proposer must start afresh. Even an idle Multi-Paxos node may remember decisions and waiting commands.
         let may_remember_slots = goal.slot.is_some() && self.sim.step_count() > 0;
@@ -238,12 +238,12 @@ impl RunBuilder {
     /// Continues a ballot so that acceptors accept the wanted value. Returns `None` if none can.
     fn with_ballot(&self, ballot: Ballot, goal: &Goal<'_>) -> Option<RunBuilder> {
         if !self.is_in_phase_1(ballot) {
-            return self.fork().phase_2(ballot, goal);
+            return self.clone().phase_2(ballot, goal);
         }
 
         // The value that the proposer picks depends on which majority it hears from, so each is tried.
         majorities(*self.sim.config()).find_map(|majority| {
-            let prepared = self.fork().phase_1(ballot, majority)?;
+            let prepared = self.clone().phase_1(ballot, majority)?;
             prepared.phase_2(ballot, goal)
         })
     }

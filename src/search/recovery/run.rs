@@ -105,7 +105,7 @@ struct Acknowledgment {
 }
 
 /// A sequence of events, and the state after them.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Run {
     pub sim: Box<dyn Simulation>,
     pub family: Family,
@@ -123,22 +123,6 @@ pub struct Run {
     /// Whether every response of an external server was valid. Otherwise the run says nothing, and takes no more steps.
     pub has_valid_responses: bool,
     context: Arc<SearchContext>,
-}
-
-impl Clone for Run {
-    fn clone(&self) -> Run {
-        Run {
-            sim: self.sim.fork(),
-            nodes: self.nodes.clone(),
-            events: self.events.clone(),
-            messages: self.messages.clone(),
-            acknowledgments: self.acknowledgments.clone(),
-            transfers: self.transfers.clone(),
-            violation: self.violation.clone(),
-            context: self.context.clone(),
-            ..*self
-        }
-    }
 }
 
 impl Run {
