@@ -124,18 +124,14 @@ pub enum NoExactOutlook {
 }
 
 impl ExactOutlook {
-    /// Analyzes the state of a cluster. The cluster remembers its own bugs and lost disks, so `past` need only have any
-    /// events from before it was set up.
-    pub fn of<'a>(
-        sim: &dyn Simulation,
-        past: impl IntoIterator<Item = &'a Event>,
-    ) -> Result<ExactOutlook, NoExactOutlook> {
+    /// Analyzes the state of a cluster.
+    pub fn of(sim: &dyn Simulation) -> Result<ExactOutlook, NoExactOutlook> {
         let facts = sim.facts();
         let is_raft = facts.profile.family == Family::Raft;
         if !is_raft && !facts.profile.family.has_proposers() {
             return Err(NoExactOutlook::Protocol);
         }
-        match facts.broken_assumption().or_else(|| past.into_iter().find_map(BrokenAssumption::of)) {
+        match facts.broken_assumption() {
             Some(BrokenAssumption::NonstandardNodes) => return Err(NoExactOutlook::Bugs),
             Some(BrokenAssumption::LostDisk) => return Err(NoExactOutlook::LostDisk),
             Some(BrokenAssumption::ForcedMembers) => return Err(NoExactOutlook::Members),

@@ -87,7 +87,7 @@ impl QuestionCollector<'_> {
             return None;
         }
 
-        let outlook = ExactOutlook::of(self.past.cluster(), []).ok()?;
+        let outlook = ExactOutlook::of(self.past.cluster()).ok()?;
         let possible = outlook.verdicts.into_iter().filter_map(|finding| match finding {
             ItemVerdict::Value(found) if found.status == ValueStatus::Possible => found.value.flatten(),
             _ => None,
@@ -99,7 +99,7 @@ impl QuestionCollector<'_> {
     /// Whether a value can still be chosen. The [`ExactOutlook`] derives that from the state of the acceptors, without a
     /// search, but it does not apply to every run.
     fn about_chances(&self, value: &Command) -> Option<Question> {
-        let outlook = ExactOutlook::of(self.past.cluster(), []).ok()?;
+        let outlook = ExactOutlook::of(self.past.cluster()).ok()?;
         let grounds = outlook.verdicts.iter().find_map(|finding| match finding {
             ItemVerdict::Value(found) if found.value == Some(Some(value.clone())) => Some(&found.reason),
             _ => None,

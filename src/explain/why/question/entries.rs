@@ -47,7 +47,7 @@ impl QuestionCollector<'_> {
     }
 
     fn verdict_on(&self, request: &Request) -> Option<EntryVerdict> {
-        let outlook = ExactOutlook::of(self.past.cluster(), []).ok()?;
+        let outlook = ExactOutlook::of(self.past.cluster()).ok()?;
         outlook.verdicts.into_iter().find_map(|finding| match finding {
             ItemVerdict::Entry(entry)
                 if (entry.index, entry.term) == (request.ticket.index, request.ticket.epoch) =>
