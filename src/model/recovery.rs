@@ -52,7 +52,7 @@ impl Facts {
         }
 
         let mut plans: Vec<(NodeSet, bool)> =
-            subsets(stopped).into_iter().flat_map(|revived| [(revived, false), (revived, true)]).collect();
+            stopped.subsets().flat_map(|revived| [(revived, false), (revived, true)]).collect();
         plans.sort_by_key(|&(revived, heals)| {
             (revived.len() + usize::from(heals), heals, !revived.contains(preferred))
         });
@@ -73,15 +73,4 @@ impl Facts {
             None => heals.then_some(RecoveryStep::Heal),
         }
     }
-}
-
-fn subsets(nodes: NodeSet) -> Vec<NodeSet> {
-    let mut subsets = vec![NodeSet::default()];
-    for node in nodes.iter() {
-        for mut subset in subsets.clone() {
-            subset.insert(node);
-            subsets.push(subset);
-        }
-    }
-    subsets
 }

@@ -180,7 +180,8 @@ impl Shrinker<'_> {
             if !is_smaller(variant, current) {
                 continue;
             }
-            for kept in subsets(nodes, variant.setup.config.nodes) {
+            let size = usize::from(variant.setup.config.nodes);
+            for kept in nodes.subsets().filter(|subset| subset.len() == size) {
                 let renamed: Vec<Move> =
                     moves.iter().filter_map(|old_move| old_move.renamed(kept, &variant.empty_run)).collect();
                 let still_fails = self.try_moves(index, &renamed, MissingMessage::Substitute).await;
@@ -295,13 +296,6 @@ fn is_smaller(variant: &Variant, other: &Variant) -> bool {
     let mut resized = variant.setup.config;
     resized.nodes = other.setup.config.nodes;
     has_fewer_nodes && resized == other.setup.config && variant.event_kinds == other.event_kinds
-}
-
-/// All subsets of a cluster's nodes that have this size.
-fn subsets(nodes: NodeSet, size: u8) -> impl Iterator<Item = NodeSet> {
-    // Each bit of a mask stands for one node.
-    let masks = (0_u32..1 << nodes.len()).filter(move |mask| mask.count_ones() == u32::from(size));
-    masks.map(move |mask| nodes.iter().filter(|node| mask & (1 << node.index()) != 0).collect())
 }
 
 /// The moves of a run, with the values of its writes numbered in the order of their requests.

@@ -128,10 +128,7 @@ fn ballots_of_proposals_in_flight(sim: &dyn Simulation) -> BTreeSet<Ballot> {
 
 /// Every set of exactly `quorum` acceptors.
 fn majorities(config: Config) -> impl Iterator<Item = NodeSet> {
-    // Each bit of a mask stands for one node.
-    let masks = (0_u16..1 << config.acceptors().len())
-        .filter(move |mask| mask.count_ones() as usize == config.quorum());
-    masks.map(move |mask| config.node_ids().filter(|node| mask & (1 << node.index()) != 0).collect())
+    config.acceptors().subsets().filter(move |subset| subset.len() == config.quorum())
 }
 
 impl RunBuilder {
