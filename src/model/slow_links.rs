@@ -1,6 +1,7 @@
 //! The links that have been given a latency of their own.
 
 use super::{Facts, Link, LinkSelection, NodeId};
+use crate::util::text::distinct;
 
 impl Facts {
     pub(crate) fn is_slow(&self, from: NodeId, to: NodeId) -> bool {
@@ -15,14 +16,9 @@ impl Facts {
 
     /// The slow links. A node stands for all of its links if they are all slow.
     pub(crate) fn slow_link_selections(&self) -> Vec<LinkSelection> {
-        let mut all = Vec::new();
-        for &((from, to), _) in &self.slow_links {
+        distinct(self.slow_links.iter().map(|&((from, to), _)| {
             let slow_node = [from, to].into_iter().find(|node| self.is_node_slow(*node));
-            let ends = slow_node.map_or(LinkSelection::Link(Link::one_way(from, to)), LinkSelection::Node);
-            if !all.contains(&ends) {
-                all.push(ends);
-            }
-        }
-        all
+            slow_node.map_or(LinkSelection::Link(Link::one_way(from, to)), LinkSelection::Node)
+        }))
     }
 }

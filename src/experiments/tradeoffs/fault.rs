@@ -204,7 +204,7 @@ fn heal(facts: &Facts) -> Vec<Event> {
     let slow_senders: NodeSet = facts.slow_links.iter().map(|((from, _), _)| *from).collect();
     let mut events: Vec<Event> =
         slow_senders.iter().map(|node| Event::SetLatency(LinkSelection::Node(node), None)).collect();
-    if facts.cut_links.iter().any(|unreachable| !unreachable.is_empty()) {
+    if facts.has_cuts() {
         events.push(Event::Heal(None));
     }
     events

@@ -15,7 +15,8 @@ pub(super) type Position = usize;
 /// The position of the empty log, which is the root of the tree.
 pub(super) const EMPTY: Position = 0;
 
-/// The last entry of a log. A greater one means that the log is more up-to-date (§5.4.1).
+/// The last entry of a log. A greater one means that the log is more up-to-date (§5.4.1), and by Log Matching,
+/// two logs with the same end are equal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct LogEnd {
     pub term: u64,

@@ -13,6 +13,7 @@
 //! A plan proves nothing until it has been played, and neither does the lack of one: some logs need an entry that has
 //! since been overwritten everywhere, and no plan has such an entry.
 
+use super::log_tree::LogEnd;
 use crate::model::{NodeId, NodeSet, majority_size};
 use std::collections::BTreeMap;
 
@@ -113,14 +114,6 @@ fn common_length(one: Terms<'_>, other: Terms<'_>) -> usize {
     one.iter().zip(other).take_while(|(one, other)| one == other).count()
 }
 
-/// The last term and the length of a log. The higher of two is the more up-to-date (§5.4.1), and by Log Matching, two
-/// logs with the same end are equal.
-type LogEnd = (u64, usize);
-
-fn end_of(log: Terms<'_>) -> LogEnd {
-    (log.last().copied().unwrap_or(0), log.len())
-}
-
 impl NodeGoal {
     /// Whether the node may take part in a term. A node's term never decreases.
     fn may_reach(&self, term: u64) -> bool {
@@ -183,7 +176,7 @@ impl Election {
     /// cannot be cast, or leave the leader no majority.
     fn of(goal: &[NodeGoal], term: u64, leader: Option<NodeId>, logs: &[Terms<'_>]) -> Option<Election> {
         let may_vote = |voter: NodeId, candidate: NodeId| {
-            let is_up_to_date = end_of(logs[candidate.index()]) >= end_of(logs[voter.index()]);
+            let is_up_to_date = LogEnd::of(logs[candidate.index()]) >= LogEnd::of(logs[voter.index()]);
             is_up_to_date && goal[voter.index()].may_reach(term)
         };
 
@@ -287,7 +280,7 @@ impl<'a> Search<'a> {
         if term == 0 {
             return self.campaigns();
         }
-        let state = (term, logs.iter().map(|log| end_of(log)).collect());
+        let state = (term, logs.iter().map(|log| LogEnd::of(log)).collect());
         if self.states == MAX_STATES
             || self.failed_states.get(&state).is_some_and(|most| *most >= spare_terms)
         {
