@@ -8,36 +8,14 @@ pub(crate) const NEVER_ANSWERED: u64 = u64::MAX;
 /// The response time of a call that is still waiting for its answer.
 pub(crate) const PENDING: u64 = u64::MAX - 1;
 
-/// Whether and when a call is answered.
-#[derive(Clone, Copy)]
-pub(super) enum Response {
-    /// It was answered at this time.
-    At(u64),
-    /// It may still be answered.
-    Pending,
-    /// It will never be answered.
-    Never,
-}
-
-impl Response {
-    /// The value of [`Call::responded_at`]. An unanswered call gets a time after all others, so that the search can
-    /// compare any two calls by their times.
-    pub(super) fn time(self) -> u64 {
-        match self {
-            Response::At(time) => time,
-            Response::Pending => PENDING,
-            Response::Never => NEVER_ANSWERED,
-        }
-    }
-}
-
 /// An operation on one key.
 #[derive(Clone, Debug)]
 pub(crate) struct Call<E> {
     /// Identifies the call in the results of a search.
     pub number: u64,
     pub invoked_at: u64,
-    /// The time of the response, or else [`PENDING`] or [`NEVER_ANSWERED`].
+    /// The time of the response, or else [`PENDING`] or [`NEVER_ANSWERED`]. These come after all other times, so
+    /// that the search can compare any two calls by their times.
     pub responded_at: u64,
     /// The operation and its result.
     pub effect: E,

@@ -15,7 +15,7 @@
 //! Requests are identified by their numbers, and times are step numbers. All requests here concern one key.
 
 use super::KeyHistory;
-use super::object::{PENDING, Response};
+use super::object::{NEVER_ANSWERED, PENDING};
 use super::store_key::{KeyAccess, KeyRequest, one_final_state};
 use crate::model::StoreValue;
 use crate::model::clients::{Clients, LinearizabilityViolation};
@@ -28,7 +28,7 @@ const UNUSED_NUMBER: u64 = u64::MAX;
 /// The reply to a request. Replies are ordered by time.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Reply {
-    /// The step of the reply, or a [later time](Response::time) if there is none.
+    /// The step of the reply, or a [later time](PENDING) if there is none.
     step: u64,
     /// The number of the request.
     request: u64,
@@ -210,7 +210,7 @@ fn find_double_execution(requests: &[KeyRequest], clients: &Clients) -> Option<L
         let mut with_duplicate = requests.to_vec();
         with_duplicate.push(KeyRequest {
             number: UNUSED_NUMBER,
-            responded_at: Response::Never.time(),
+            responded_at: NEVER_ANSWERED,
             ..write.clone()
         });
         if may_be_linearizable(&with_duplicate) {
