@@ -52,7 +52,7 @@ fn node_table(source: &OverviewInput<'_>) -> NodeTable {
         legend: "table.legend".into(),
         legend_without_commits: None,
         never_counts_majorities: false,
-        rows: facts.nodes.iter().map(|node| NodeRow::new(node, None)).collect(),
+        rows: facts.nodes.iter().map(NodeRow::new).collect(),
         columns: state_columns(facts),
         grid,
     }

@@ -134,7 +134,7 @@ fn table(source: &OverviewInput<'_>, writes: &[&Request]) -> NodeTable {
 }
 
 fn row(node: &NodeFacts) -> NodeRow {
-    NodeRow::new(node, None).with_card_lines(vec![store_cell(node.read(STORE.whole()))])
+    NodeRow::new(node).with_card_lines(vec![store_cell(node.read(STORE.whole()))])
 }
 
 /// The command that a node executed at an index. It has the color of its request, so that different orders stand out.

@@ -230,7 +230,7 @@ fn is_in_flight(kind: &MessageKind, to: NodeId, number: u64, facts: &Facts) -> b
 /// A participant's card has its balance and its lock.
 fn row(node: &NodeFacts) -> NodeRow {
     let server = node.state_as::<TwoPhaseCommit>();
-    let row = NodeRow::new(node, None);
+    let row = NodeRow::new(node);
     if server.is_coordinator() {
         return row;
     }

@@ -9,7 +9,7 @@ use crate::protocol::paxos::{Paxos, Phase};
 /// A node with both roles is a proposer while it is working on a ballot, and otherwise an acceptor.
 pub(super) fn row(node: &NodeFacts, facts: &Facts) -> NodeRow {
     let paxos = node.state_as::<Paxos>();
-    let mut row = NodeRow::new(node, None);
+    let mut row = NodeRow::new(node);
     row.voter_sets = vec![facts.config.acceptors()];
 
     if paxos.role == Role::Proposer {

@@ -8,7 +8,7 @@ use crate::protocol::raft::{INITIAL_MEMBERS, Raft, Role};
 
 pub(super) fn row(node: &NodeFacts, facts: &Facts) -> NodeRow {
     let raft = node.state_as::<Raft>();
-    let mut row = NodeRow::new(node, None);
+    let mut row = NodeRow::new(node);
     row.mark_if_superseded(node, facts, "map.stale-leader");
     row.voter_sets = raft.extensions.members.voter_sets().collect();
 
