@@ -3,23 +3,17 @@
 use crate::model::{NodeId, NodeSet};
 use crate::util::text::join;
 use std::fmt;
-use strum::VariantArray;
+use strum::{Display, VariantArray};
 
 /// The latency of a message, as the `cluster` command takes it.
 const WITHIN_SITE: &str = "5..15";
 const BETWEEN_SITES: &str = "30..40";
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, VariantArray)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Display, VariantArray)]
 pub enum Site {
     A,
     B,
     C,
-}
-
-impl fmt::Display for Site {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        fmt::Debug::fmt(self, f)
-    }
 }
 
 /// The nodes of each site. It is empty in a question that is not about sites.

@@ -7,7 +7,7 @@ use super::Tone;
 use crate::model::{NodeSet, Rule, UiText};
 
 /// A statement about an entry, a ballot or a request that needs the state of several nodes.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct Observation {
     /// The statement.
     pub text: UiText,
@@ -46,17 +46,7 @@ impl Observation {
         nodes: NodeSet,
         position: u64,
     ) -> Observation {
-        Observation {
-            text: text.into(),
-            short_text: None,
-            tone,
-            nodes,
-            position: Some(position),
-            is_quorum_overlap: false,
-            points_at_nodes: false,
-            lost_entry: None,
-            explaining_rule: None,
-        }
+        Observation { text: text.into(), tone, nodes, position: Some(position), ..Observation::default() }
     }
 
     /// Marks the nodes in which two majorities overlap. The text gets them as `names`.

@@ -88,15 +88,5 @@ fn lost_write(text: UiText, request: &Request, names: &NodeNames) -> Observation
 
 fn loss(text: UiText, command: &str, names: &NodeNames) -> Observation {
     let text = text.with("name", Tile::named_label(Some(command), names));
-    Observation {
-        text,
-        tone: Tone::Bad,
-        nodes: NodeSet::default(),
-        position: None,
-        short_text: None,
-        is_quorum_overlap: false,
-        points_at_nodes: false,
-        lost_entry: None,
-        explaining_rule: None,
-    }
+    Observation { text, tone: Tone::Bad, ..Observation::default() }
 }
