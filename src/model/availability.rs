@@ -40,7 +40,7 @@ pub struct Availability {
     /// The current state.
     pub state: AvailabilityState,
     /// All leaderships, numbered from 1.
-    leads: SharedMap<Option<LeaderPeriod>>,
+    leads: SharedMap<LeaderPeriod>,
     /// The number of leaderships.
     count: u64,
     /// The number of each node's latest leadership.
@@ -77,12 +77,12 @@ impl Availability {
     fn begin_leadership(&mut self, lead: LeaderPeriod) {
         self.count += 1;
         self.latest_leads.set(lead.node, self.count);
-        *self.leads.entry(self.count) = Some(lead);
+        self.leads.insert(self.count, lead);
     }
 
     /// Ends a node's latest leadership, unless it has ended already.
     fn end_leadership(&mut self, node: NodeId, time: u64) {
-        if let Some(lead) = self.leads.entry(self.latest_leads.get(node))
+        if let Some(lead) = self.leads.get_mut(self.latest_leads.get(node))
             && lead.end_ms.is_none()
         {
             lead.end_ms = Some(time);
@@ -104,7 +104,7 @@ impl Availability {
 
     /// Iterates over all leaderships, oldest first.
     pub fn leaderships(&self) -> impl Iterator<Item = LeaderPeriod> + '_ {
-        (1..=self.count).filter_map(|index| *self.leads.get(index)?)
+        (1..=self.count).filter_map(|index| self.leads.get(index).copied())
     }
 
     /// Returns the leaderships as a list of records, for expressions.

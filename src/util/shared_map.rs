@@ -117,6 +117,11 @@ impl<V: Clone> SharedMap<V> {
         self.slot_mut(key).get_or_insert_default()
     }
 
+    /// Returns a mutable reference to the value of a key, if it has one.
+    pub(crate) fn get_mut(&mut self, key: u64) -> Option<&mut V> {
+        self.slot_mut(key).as_mut()
+    }
+
     /// Sets the value of a key, and returns its previous value.
     pub(crate) fn insert(&mut self, key: u64, value: V) -> Option<V> {
         self.slot_mut(key).replace(value)

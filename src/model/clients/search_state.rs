@@ -20,7 +20,7 @@ impl Clients {
     /// Returns the last step with a request or a reply, or 0 if there is none.
     pub(crate) fn last_step(&self) -> u64 {
         let mut last_step = 0;
-        self.for_each_request(|_, request| {
+        self.requests.for_each(|_, request| {
             last_step = last_step.max(request.made_at.step);
             if let Some(reply) = request.reply() {
                 last_step = last_step.max(reply.received_at.step);
@@ -31,7 +31,7 @@ impl Clients {
 
     /// Hashes everything that distinguishes two search states. Virtual times are left out.
     pub(crate) fn hash_into(&self, hasher: &mut RenamingHasher) {
-        self.for_each_request(|number, request| {
+        self.requests.for_each(|number, request| {
             number.hash(hasher);
             hash_request(request, hasher);
         });
@@ -42,25 +42,15 @@ impl Clients {
     /// Returns a copy whose requests are numbered in the order in which they were made, as in a run.
     pub(crate) fn renumbered_in_order(&self) -> Clients {
         let mut sorted = Vec::new();
-        self.for_each_request(|_, request| sorted.push(Arc::clone(request)));
+        self.requests.for_each(|_, request| sorted.push(Arc::clone(request)));
         sorted.sort_by_key(|request| request.made_at.step);
 
         let mut clients =
             Clients { requests: Default::default(), next_number: sorted.len() as u64, ..self.clone() };
         for (number, request) in (0..).zip(sorted) {
-            *clients.requests.entry(number) = Some(request);
+            clients.requests.insert(number, request);
         }
         clients
-    }
-
-    /// Visits the requests in the order of their numbers. Unlike [`Clients::newest_first`], this includes those beyond
-    /// [`Clients::next_number`], which a search can lower.
-    fn for_each_request(&self, mut visit: impl FnMut(u64, &Arc<Request>)) {
-        self.requests.for_each(|number, request| {
-            if let Some(request) = request {
-                visit(number, request);
-            }
-        });
     }
 }
 
