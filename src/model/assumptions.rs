@@ -38,6 +38,6 @@ impl Facts {
     /// A bug that is injected now, or else the first broken assumption of the run. A secret setup may have any bug.
     pub(crate) fn broken_assumption(&self) -> Option<BrokenAssumption> {
         let may_have_bug = self.config.hides_bugs || !self.injected_bugs.is_empty();
-        if may_have_bug { Some(BrokenAssumption::NonstandardNodes) } else { self.safety.lapse }
+        if may_have_bug { Some(BrokenAssumption::NonstandardNodes) } else { self.safety.broken_assumption }
     }
 }

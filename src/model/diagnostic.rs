@@ -10,7 +10,7 @@ use super::{Datum, ErrorKind, UiText};
 /// Its `Display` implementation gives the English message, without the column.
 #[derive(Clone, Debug)]
 pub struct Diagnostic {
-    /// The message.
+    /// What is wrong, as untranslated text.
     pub message: UiText,
     /// The column of the error, from 1, if known.
     pub column: Option<usize>,

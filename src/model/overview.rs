@@ -131,7 +131,7 @@ pub struct Overview {
     pub summary: Vec<SummaryFact>,
     /// The rounds, with the most relevant one last.
     pub rounds: Vec<TrackedRound>,
-    /// The nodes.
+    /// The state of each node, with its log or its ballots.
     pub table: NodeTable,
 }
 
@@ -302,9 +302,9 @@ impl TrackedRound {
         nodes: NodeSet,
         sentence: UiText,
     ) -> TrackedRound {
-        let exchange = self.owner.map(|owner| RoundMessages { owner, requests: news, grant: None });
+        let messages = self.owner.map(|owner| RoundMessages { owner, requests: news, grant: None });
         let waiting_for =
-            exchange.map(|exchange| WaitingFor::UninformedNodes(AwaitedNodes { nodes, messages: exchange }));
+            messages.map(|messages| WaitingFor::UninformedNodes(AwaitedNodes { nodes, messages }));
         TrackedRound { waiting_for, stall_sentence: Some(sentence.with("names", nodes)), ..self }
     }
 

@@ -100,7 +100,7 @@ pub(crate) enum VerdictReason {
 /// The verdict of every entry or value in a state.
 #[derive(Clone, Debug)]
 pub struct ExactOutlook {
-    /// The state.
+    /// A copy of the cluster that was analyzed.
     pub cluster: Arc<dyn Simulation>,
     /// The verdicts, in the order of the log.
     pub verdicts: Vec<ItemVerdict>,

@@ -157,8 +157,8 @@ impl UnexplainedRead<'_> {
 
     /// Explains a read that is not stale: by a write that ran twice, or by another read that disagrees with it.
     pub fn explain_unexpected(self, requests: &[KeyRequest], clients: &Clients) -> LinearizabilityViolation {
-        if let Some(contradiction) = find_double_execution(requests, clients) {
-            return contradiction;
+        if let Some(violation) = find_double_execution(requests, clients) {
+            return violation;
         }
 
         match self.disagreeing_read(requests, &self.with_writes_only(requests)) {

@@ -1,4 +1,5 @@
-//! The *slots* of a round: one for each reply that its owner needs, filled with the voter once the reply has arrived.
+//! The *reply boxes* of a round: one for each reply that its owner needs, filled with the voter once the reply has
+//! arrived.
 
 use super::{AwaitedReply, Tally};
 use crate::model::{NodeId, NodeSet};
@@ -15,16 +16,16 @@ pub struct ReplyBoxes {
     pub(crate) awaited: AwaitedReply,
 }
 
-/// The slots of one quorum.
+/// The boxes of one quorum.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ReplyBoxGroup {
-    /// The voters in the order of their replies, at most one for each slot.
+    /// The voters in the order of their replies, at most one for each box.
     pub voters_in_reply_order: Vec<NodeId>,
-    /// The number of slots.
+    /// The number of boxes.
     pub needed: usize,
 }
 
-/// What the empty slots mean.
+/// What the empty boxes mean.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ReplyBoxesState {
     /// The owner waits until they are filled.
@@ -38,14 +39,14 @@ pub enum ReplyBoxesState {
 }
 
 impl ReplyBoxGroup {
-    /// The number of empty slots.
+    /// The number of empty boxes.
     pub fn empty_count(&self) -> usize {
         self.needed - self.voters_in_reply_order.len()
     }
 }
 
 impl Tally {
-    /// The slots of a running phase. `arrivals` are the senders of recent replies, from the oldest, and only give
+    /// The boxes of a running phase. `arrivals` are the senders of recent replies, from the oldest, and only give
     /// the order.
     pub fn reply_boxes(&self, phase: usize, arrivals: &[NodeId]) -> ReplyBoxes {
         let recent: NodeSet = arrivals.iter().copied().collect();
@@ -64,7 +65,7 @@ impl Tally {
         ReplyBoxes { phase, groups, state, awaited: self.awaited }
     }
 
-    /// The slots of a phase that these replies have ended; `None` if some of the replies are no longer known. The
+    /// The boxes of a phase that these replies have ended; `None` if some of the replies are no longer known. The
     /// owner's own count is of no use here, because it discards that or goes on counting.
     pub fn passed_reply_boxes(&self, phase: usize, arrivals: &[NodeId]) -> Option<ReplyBoxes> {
         let groups = self.groups(self.self_counted_owner().into_iter().chain(arrivals.iter().copied()));

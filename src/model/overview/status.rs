@@ -138,12 +138,12 @@ impl RoundMessages {
 
 impl Tally {
     /// Creates a tally. Those of the `agreed` nodes that do not vote are not counted.
-    pub fn new(awaited: AwaitedReply, exchange: RoundMessages, voters: Voters, agreed: NodeSet) -> Tally {
+    pub fn new(awaited: AwaitedReply, messages: RoundMessages, voters: Voters, agreed: NodeSet) -> Tally {
         Tally {
             awaited,
             counted: agreed.intersection(voters.all()),
             voters,
-            messages: exchange,
+            messages,
             cannot_succeed: false,
             is_rule_changed: false,
         }

@@ -28,7 +28,7 @@ pub enum EntryStatus {
 pub struct EntryVerdict {
     /// The index, from 1.
     pub index: u64,
-    /// The term.
+    /// The term in which the entry was created.
     pub term: u64,
     /// What can become of it.
     pub status: EntryStatus,
@@ -130,7 +130,7 @@ pub enum LogContradiction {
     },
     /// The entries of a term begin at different indexes, although one leader created them all.
     TermStartsAtTwoIndexes {
-        /// The term.
+        /// The term of those entries.
         term: u64,
         /// Two nodes, each with the index of its first entry of that term.
         starts: [(NodeId, u64); 2],
@@ -148,7 +148,7 @@ pub enum LogContradiction {
     },
     /// The leader that created the entries of a term cannot have had the votes of a majority (§5.4.1).
     LeaderWithoutMajority {
-        /// The term.
+        /// The term of that leader.
         term: u64,
         /// How many nodes must have had a more up-to-date log at the time.
         more_up_to_date_nodes: usize,

@@ -1,8 +1,8 @@
 //! The fingerprint of a state: a 128-bit hash by which a search recognizes the states that it has visited.
 //!
-//! A state consists of a safety history, the nodes (*hosts*), the messages in flight, and counters for the bounds
-//! that the run has [`BoundUsage`]. The hash of each part, its *digest*, is known already. So the fingerprint is simply
-//! their weighted sum, which costs one addition for each part and does not depend on the order of the messages.
+//! A state consists of a safety history, the nodes (*hosts*), the messages in flight, and the run's [`BoundUsage`].
+//! The hash of each part, its *digest*, is known already. So the fingerprint is simply their weighted sum, which costs
+//! one addition for each part and does not depend on the order of the messages.
 //!
 //! If nodes are interchangeable, they are first renamed into a [canonical order](super::symmetry), so that states
 //! which differ only in the names of their nodes get the same fingerprint.

@@ -7,7 +7,7 @@ use crate::util::text::parse_number;
 /// A word of a command.
 #[derive(Clone, Copy, Debug)]
 pub struct Word<'a> {
-    /// The text.
+    /// The word as it was typed.
     pub text: &'a str,
     /// The column in characters, from 1.
     pub column: usize,
