@@ -161,7 +161,7 @@ impl<'a> StepComparison<'a> {
         match &self.step.event {
             Event::Crash(_) | Event::Restart(_) => Input::Restart,
             Event::Timeout(..) => Input::Timeout,
-            Event::Request(_, command) => Input::Command(command),
+            Event::Request(_, command) => Input::Command(command.as_str()),
             _ => Input::Other,
         }
     }

@@ -111,7 +111,7 @@ impl MessageCatalog {
             }
             (Filter::Stored | Filter::Result, Datum::Nothing) => self.get("phrase.no-value").into(),
             (Filter::Label, _) => self.command_label(value.text()?),
-            (Filter::Result, Datum::Command(command)) => self.command_label(command),
+            (Filter::Result, Datum::Command(command)) => self.command_label(command.as_str()),
             (Filter::Command, _) => self.command_phrase(value.text()?),
             (Filter::Contents, _) if &**value.text()? == NO_OP => self.get("phrase.no-op").into(),
             (Filter::Key, _) if &**value.text()? == BALANCE_KEY => self.get("word.the-balance").into(),

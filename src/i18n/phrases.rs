@@ -99,7 +99,7 @@ impl MessageCatalog {
     /// A part of a node's state that a question asks about.
     pub(super) fn state_phrase(&self, value: &Datum) -> Option<String> {
         match value {
-            Datum::Command(command) => Some(self.command_label(command)),
+            Datum::Command(command) => Some(self.command_label(command.as_str())),
             Datum::Commands(log) => Some(self.commands_phrase(log)),
             Datum::Record(parts) => {
                 let has_ballot = parts.iter().any(|(name, _)| *name == "ballot");
@@ -176,7 +176,7 @@ impl MessageCatalog {
     fn commands_phrase(&self, log: &Log) -> String {
         let entries = log.entries();
         let filled = entries.iter().filter(|(_, entry)| !entry.is_hole());
-        self.with_conjunction(filled.map(|(_, entry)| self.contents_phrase(entry.command.as_deref())))
+        self.with_conjunction(filled.map(|(_, entry)| self.contents_phrase(entry.command_text())))
     }
 
     /// The value of a slot, as in "x=1 in slot 2". It may come with its ballot.
@@ -195,10 +195,10 @@ impl MessageCatalog {
         if entry.term == 0
             && let Some(command) = &entry.command
         {
-            return self.command_label(command);
+            return self.command_label(command.as_str());
         }
 
-        let text = self.contents_phrase(entry.command.as_deref());
+        let text = self.contents_phrase(entry.command_text());
         self.fill("phrase.entry", &[("text", text.into()), ("head", entry.term.into())])
     }
 

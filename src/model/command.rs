@@ -10,7 +10,6 @@ use std::borrow::Borrow;
 use std::cmp::Ordering;
 use std::fmt;
 use std::hash::{Hash, Hasher};
-use std::ops::Deref;
 use std::sync::Arc;
 
 /// The prefix of an entry that only reads a key.
@@ -75,6 +74,11 @@ impl Command {
         &self.0.kind
     }
 
+    /// The text as it was typed.
+    pub fn as_str(&self) -> &str {
+        &self.0.text
+    }
+
     /// The text, which can be shared without a copy.
     pub fn text(&self) -> &Arc<str> {
         &self.0.text
@@ -130,18 +134,10 @@ impl From<String> for Command {
     }
 }
 
-impl Deref for Command {
-    type Target = str;
-
-    fn deref(&self) -> &str {
-        self.text()
-    }
-}
-
 /// A set of commands can be asked for a text.
 impl Borrow<str> for Command {
     fn borrow(&self) -> &str {
-        self
+        self.text()
     }
 }
 
@@ -173,7 +169,7 @@ impl Hash for Command {
 
 impl Named for Command {
     fn write_named(&self, names: &NodeNames, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.pad(&members::renamed(self, NodeNames::STANDARD, names))
+        f.pad(&members::renamed(self.text(), NodeNames::STANDARD, names))
     }
 }
 

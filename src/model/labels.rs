@@ -94,7 +94,7 @@ pub(crate) fn list_entries(entries: &Entries, brief: &dyn Fn(&Datum) -> String) 
 pub fn short_value(value: &Datum, names: &NodeNames) -> String {
     match value {
         Datum::Text(text) => short_command(text, names),
-        Datum::Command(command) => short_command(command, names),
+        Datum::Command(command) => short_command(command.as_str(), names),
         Datum::Entry(_) | Datum::Proposal(_) => short_command(&value.to_string(), names),
         Datum::Entries(entries) => match entries.last() {
             Some(last) => entry_label(last.command.as_ref(), names),
@@ -117,12 +117,12 @@ fn single_value_label(store: &Store) -> Option<String> {
 }
 
 /// Formats the command of a log entry. A membership change keeps its nodes: `members=n1+n2` is `members n1 → n2`.
-fn entry_label(text: Option<&Command>, names: &NodeNames) -> String {
-    let Some(text) = text else { return String::from(NO_OP) };
-    if describe_configuration(text).is_some() {
-        return escape_controls(&names.text(text)).replacen('=', " ", 1).replace('+', " → ");
+fn entry_label(command: Option<&Command>, names: &NodeNames) -> String {
+    let Some(command) = command else { return String::from(NO_OP) };
+    if describe_configuration(command.as_str()).is_some() {
+        return escape_controls(&names.text(command)).replacen('=', " ", 1).replace('+', " → ");
     }
-    short_command(text, names)
+    short_command(command.as_str(), names)
 }
 
 /// Like [`short_value`], but a read is spelled out.

@@ -68,7 +68,7 @@ impl Session {
     pub(super) fn with_standard_members(&self, command: ScriptCommand) -> ScriptCommand {
         match command {
             ScriptCommand::Event(Event::Request(node, typed)) if typed.is_change_of_members() => {
-                Event::Request(node, self.command_for_leader(&typed)).into()
+                Event::Request(node, self.command_for_leader(typed.as_str())).into()
             }
             other => other,
         }

@@ -192,7 +192,7 @@ fn describe_event<'a>(event: &Event, script_line: &'a str, after: &dyn Simulatio
             json!({"from": from.name(), "to": to.name(), "both": is_two_way, "latency": range_json(span)}),
         ),
         Event::SetTimeouts(node, span) => (verb, json!({"node": node.name(), "timeouts": range_json(span)})),
-        Event::Request(_, command) => ("client_request", json!({"command": &**command})),
+        Event::Request(_, command) => ("client_request", json!({"command": command.as_str()})),
         Event::Read(_, key, mode) => {
             (verb, json!({"key": &**key, "mode": mode.name(), "request": after.clients().len()}))
         }

@@ -184,7 +184,7 @@ fn with_entries(mut log: Log, entries: &[LogEntry<'_>], similar: &Log) -> Option
         let term = entry.term.value;
         let command = entry.command.filter(|command| !command.is_empty());
         is_still_prefix &= similar.entry(index).is_some_and(|other| {
-            other.term == term && other.command.as_deref() == command && other.request_number == NO_SERIAL
+            other.term == term && other.command_text() == command && other.request_number == NO_SERIAL
         });
         if is_still_prefix {
             log = similar.up_to(index);

@@ -73,7 +73,7 @@ fn appends_command(step: &Step<'_>) -> Verdict {
 
     let log = &step.after.log;
     let new_entries = log.slice(step.before.last_index(), log.last_index()).to_vec();
-    let count = new_entries.iter().filter(|(_, entry)| entry.command.as_deref() == Some(command)).count();
+    let count = new_entries.iter().filter(|(_, entry)| entry.command_text() == Some(command)).count();
     require(count == 1, || undone(&REQUEST, "try.step.command-count").with("count", count))
 }
 

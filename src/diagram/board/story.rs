@@ -68,8 +68,7 @@ impl LessonStory {
     /// The labels of the last commands in a node's log.
     fn tiles(&self, node: &NodeFacts) -> Vec<String> {
         let Some(log) = node.log() else { return Vec::new() };
-        let newest_first =
-            (1..=log.last_index()).rev().filter_map(|index| log.entry(index)?.command.as_deref());
+        let newest_first = (1..=log.last_index()).rev().filter_map(|index| log.entry(index)?.command_text());
         let mut tiles: Vec<String> = newest_first
             .map(|command| labels::short_command(command, NodeNames::STANDARD))
             .filter(|label| self.request(label).is_none_or(|request| request.stays_on_card))

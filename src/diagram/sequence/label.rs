@@ -32,7 +32,7 @@ pub(super) fn of_step(step: &Step, catalog: &MessageCatalog) -> String {
 pub(crate) fn of_request_or_timer(event: &Event, names: &NodeNames) -> Option<UiText> {
     Some(match event {
         Event::Request(_, command) => {
-            UiText::plain("sequence.request").with("text", Tile::named_label(Some(command), names))
+            UiText::plain("sequence.request").with("text", Tile::named_label(Some(command.as_str()), names))
         }
         Event::Read(_, key, _) => UiText::plain("sequence.read").with("text", key.clone()),
         Event::Retry(number, _) => UiText::plain("sequence.retry").with("number", *number),

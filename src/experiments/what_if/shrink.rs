@@ -307,7 +307,7 @@ fn renumbered_moves(run: &Run, equal_requests: EqualRequests) -> Vec<Move> {
 
     for old_move in &mut moves {
         let MoveKind::Other(Event::Request(_, command)) = &mut old_move.kind else { continue };
-        if !is_paxos && !command.starts_with("x=") {
+        if !is_paxos && !command.as_str().starts_with("x=") {
             continue;
         }
 
@@ -362,7 +362,7 @@ fn rename_event(event: &Event, kept: NodeSet, smaller: &Run) -> Option<Event> {
         }
         // A transaction names all participants, so it is built again with the same amount.
         Event::Request(_, command) if smaller.family == Family::TwoPhaseCommit => {
-            let amount = command.rsplit('=').next()?.parse().ok()?;
+            let amount = command.as_str().rsplit('=').next()?.parse().ok()?;
             Event::Request(node, smaller.money_transfer_command(amount))
         }
         Event::Request(_, command) => Event::Request(node, command.clone()),

@@ -238,7 +238,7 @@ fn with_remarks(event: &UiText, step: &Step, catalog: &MessageCatalog) -> String
     // Warn about a command that looks like an update, but that the store does not support.
     if let (Event::Request(_, command), Some((_, after))) = (&step.event, &step.before_and_after)
         && after.profile.fact_fields().any(|field| field.name == "store")
-        && is_unsupported_update(command)
+        && is_unsupported_update(command.as_str())
     {
         description.push_str(catalog.get("event.strange"));
     }
@@ -258,7 +258,7 @@ fn text_of_step(step: &Step) -> UiText {
 
 /// The text for a request that only adds voters, or only removes some.
 fn change_of_members(command: &Command, node: &NodeFacts) -> Option<UiText> {
-    let requested = labels::describe_configuration(command)?.arguments;
+    let requested = labels::describe_configuration(command.as_str())?.arguments;
     let Datum::Nodes(old_voters) = node.field("members")? else { return None };
     let Datum::Nodes(old_learners) = node.field("learners")? else { return None };
     let new_voters = sentence::nodes(&requested, "voters");
@@ -288,7 +288,7 @@ pub(crate) fn text(event: &Event, message: Option<&dyn AnyEnvelope>, catalog: &M
 
     match event {
         Event::Timeout(_, timer, _) => usual.with("timer", timer.name),
-        Event::Request(_, command) => usual.with("command", command).reworded(request_key(command)),
+        Event::Request(_, command) => usual.with("command", command).reworded(request_key(command.as_str())),
         Event::Read(_, key, mode) => usual.with("key", key).with("mode", *mode),
         Event::Retry(number, _) => usual.with("number", *number),
         Event::Restore(_, backup) => usual.with("moment", backup.step),

@@ -42,7 +42,7 @@ fn interval(request: &Request) -> Interval {
 }
 
 fn label(letter: char, request: &Request) -> String {
-    let command = Word(Some(&request.command));
+    let command = Word(Some(request.command.as_str()));
     let is_read = request.read_mode.is_some();
     let label = if !is_read {
         format!("{letter} write {command}")

@@ -77,7 +77,7 @@ fn entry_tile(node: &NodeFacts, index: u64, logs: &[Log]) -> Option<Tile> {
 
     let prefix = if entry.term > 0 { format!("t{}", entry.term) } else { String::new() };
     let is_committed = node.profile.commit_field.is_some() && node.knows_committed(index);
-    Some(Tile::entry(prefix, entry.command.as_deref(), entry.term, is_committed))
+    Some(Tile::entry(prefix, entry.command_text(), entry.term, is_committed))
 }
 
 /// Describes the vote collection that a node is conducting, if any, as a round that is waiting for replies.

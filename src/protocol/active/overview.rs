@@ -67,7 +67,7 @@ fn rounds(writes: &[&Request], source: &OverviewInput<'_>) -> Vec<TrackedRound> 
 fn round(write: &Request, writes: &[&Request], facts: &Facts) -> TrackedRound {
     let command = &write.command;
     let requests = writes.iter().filter(|other| other.command == *command).count();
-    let text = |key| UiText::plain(key).with("value", Tile::label(Some(command))).with("count", requests);
+    let text = |key| UiText::plain(key).with("value", Tile::label_of(command)).with("count", requests);
 
     let title = text(if requests > 1 { "tracker.command-repeated" } else { "tracker.command" });
     let round = TrackedRound::new(title.with("node", write.node), Some(write.node), &PHASES)
@@ -143,5 +143,5 @@ fn tile(node: &NodeFacts, index: u64, writes: &[&Request]) -> Option<Tile> {
     let age = writes.iter().position(|write| write.command == *command);
     // The oldest request has color 1, so a request keeps its color when more arrive.
     let hue = age.map_or(0, |age| writes.len() - age);
-    Some(Tile::entry(String::new(), Some(command), hue as u64, false))
+    Some(Tile::entry(String::new(), Some(command.as_str()), hue as u64, false))
 }

@@ -238,7 +238,7 @@ fn row(node: &NodeFacts) -> NodeRow {
     let balance = StateCell::of_text(UiText::plain("map.balance").with("value", server.disk.balance));
     let lock = match node.read(LOCK.whole()) {
         Datum::Command(change) => {
-            UiText::plain("map.locked").with("value", labels::short_command(&change, &node.names))
+            UiText::plain("map.locked").with("value", labels::short_command(change.as_str(), &node.names))
         }
         _ => UiText::plain("map.no-lock"),
     };
@@ -279,7 +279,7 @@ fn tile(node: &NodeFacts, number: u64) -> Option<Tile> {
 /// The change for which a participant has locked its account.
 fn lock_cell(node: &NodeFacts) -> StateCell {
     match node.read(LOCK.whole()) {
-        Datum::Command(change) => StateCell::new(labels::short_command(&change, &node.names)),
+        Datum::Command(change) => StateCell::new(labels::short_command(change.as_str(), &node.names)),
         other => StateCell::new(other),
     }
 }

@@ -79,7 +79,7 @@ impl Goal<'_> {
 
         // A new command is the first of `new`, `new2`, `new22` and so on that is not known yet.
         let mut command = String::from("new");
-        while self.known_values.iter().flatten().any(|known| **known == command) {
+        while self.known_values.iter().flatten().any(|known| known.as_str() == command) {
             command.push('2');
         }
         command.into()

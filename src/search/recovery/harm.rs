@@ -89,7 +89,7 @@ fn unrequested_decision(value: &Command) -> Harm {
 pub fn of_duplicated_retry(node: &NodeFacts, clients: &Clients) -> Option<Harm> {
     let Datum::Number(applied) = node.state_as::<Raft>().store.get("x") else { return None };
     let requested =
-        clients.newest_first().filter(|(_, request)| &*request.command == INCREMENT_COMMAND).count();
+        clients.newest_first().filter(|(_, request)| request.command.as_str() == INCREMENT_COMMAND).count();
     if applied <= requested as u64 {
         return None;
     }

@@ -60,7 +60,8 @@ impl MoneyTransfers {
     /// Records a step, and returns the harm that it does. `nodes` and `clients` are those after it.
     pub fn record(&mut self, step: &Step, nodes: &[NodeFacts], clients: &Clients) -> Option<Harm> {
         if let Event::Request(_, command) = &step.event {
-            let changes = coordinator::parse_balance_changes(command, nodes.len() as u8).unwrap_or_default();
+            let changes =
+                coordinator::parse_balance_changes(command.as_str(), nodes.len() as u8).unwrap_or_default();
             self.requested.push(Transfer::new(clients.len(), changes));
         }
         for transfer in &mut self.requested {

@@ -106,10 +106,10 @@ impl AttemptRow {
         let command = &self.request.command;
         let label = if self.is_read() {
             catalog.fill("fate.read", &[("key", command.into())])
-        } else if labels::describe_configuration(command).is_some() {
+        } else if labels::describe_configuration(command.as_str()).is_some() {
             catalog.fill("clients.subject", &[("command", command.into())])
         } else {
-            labels::short_command(command, catalog.names())
+            labels::short_command(command.as_str(), catalog.names())
         };
         clip(&label, MAX_COMMAND_CHARS).into_owned()
     }

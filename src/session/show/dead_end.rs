@@ -81,7 +81,7 @@ fn request_line(request: &Request, facts: &Facts, catalog: &MessageCatalog) -> S
     };
     let (key, argument_name) = if request.is_read() {
         ("clients.line-read", "key")
-    } else if labels::describe_configuration(&request.command).is_some() {
+    } else if labels::describe_configuration(request.command.as_str()).is_some() {
         ("clients.line-members", "command")
     } else {
         ("clients.line", "command")

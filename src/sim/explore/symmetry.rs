@@ -26,7 +26,8 @@ pub fn usable_symmetry<P: Protocol>(
 ) -> Symmetry {
     // Each of these treats some nodes differently from others.
     let has_cut_links = start.network.cuts(start.config().nodes).iter().any(|cut| !cut.is_empty());
-    let has_random_write = start.safety.requested().iter().any(|command| command.ends_with("=random"));
+    let has_random_write =
+        start.safety.requested().iter().any(|command| command.as_str().ends_with("=random"));
     let has_different_programs = start.program.as_ref().is_some_and(|program| !program.runs_all_nodes());
     if !dependencies.is_symmetric_in_nodes || has_cut_links || has_random_write || has_different_programs {
         return Symmetry::None;

@@ -28,7 +28,7 @@ impl Grammar {
         }
 
         let ScriptCommand::Event(Event::Request(node, value)) = command else { return None };
-        let text = fold_to_ascii(value);
+        let text = fold_to_ascii(value.as_str());
         let note =
             second_command(&text).or_else(|| self.ballot_argument(*node, &text)).or_else(|| quotes(&text))?;
         Some(note.with("text", value.to_string()))

@@ -50,7 +50,7 @@ impl Lesson {
         }
 
         let is_unused =
-            |value: &str| facts.clients.newest_first().all(|(_, request)| &*request.command != value);
+            |value: &str| facts.clients.newest_first().all(|(_, request)| request.command.as_str() != value);
         if let Some(value) = values.iter().find(|value| is_unused(value)) {
             return Some(value.clone());
         }

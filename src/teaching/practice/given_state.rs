@@ -199,7 +199,7 @@ pub(super) fn round_in_phase(title: UiText, phases: &[&'static str], current: &s
 
 /// The tile of a Raft log entry.
 pub(super) fn entry_tile(entry: &Entry) -> Tile {
-    uncommitted_tile(format!("t{}", entry.term), entry.command.as_deref(), entry.term)
+    uncommitted_tile(format!("t{}", entry.term), entry.command_text(), entry.term)
 }
 
 /// The tile of a command that is not marked as committed. `prefix` names its term or ballot.

@@ -209,7 +209,9 @@ fn check_figures(record: &FinishedRun, original: &Session) {
     let mut read_replies = Vec::new();
     let mut read_latencies = Vec::new();
     for (read, reply) in answered().filter(|(request, _)| request.read_mode.is_some()) {
-        assert!(confirmed[&format!("{}={}", read.command, &read.command[1..])] < read.made_at.time - 5);
+        assert!(
+            confirmed[&format!("{}={}", read.command, &read.command.as_str()[1..])] < read.made_at.time - 5
+        );
         stale.extend((reply.result.value == Datum::Nothing).then_some(read.made_at.time));
         read_replies.push(reply.received_at.time + 5);
         read_latencies.push(reply.received_at.time - read.made_at.time + 10);
@@ -221,7 +223,7 @@ fn check_figures(record: &FinishedRun, original: &Session) {
     );
     assert!(stale.is_empty() || clients.violation.is_some(), "the linearizability check disagrees");
 
-    if record.requests[0].command.starts_with('x') {
+    if record.requests[0].command.as_str().starts_with('x') {
         assert_eq!(figures.unanswered, 116 - confirmed.len());
         check_gaps(record, 200, confirmed.values().copied());
     } else if let Some(first) = record.requests.iter().find(|request| request.kind == Kind::Read) {
@@ -406,7 +408,7 @@ fn a_lost_write_has_its_own_causes_in_order_of_time() {
     for (link, command, causes) in cases {
         let experiment = edited(link);
         let [record, _] = experiment.run_both();
-        let write = record.requests.iter().find(|write| &*write.command == command).unwrap();
+        let write = record.requests.iter().find(|write| write.command.as_str() == command).unwrap();
         let answer = record.lost_write_question(write, &experiment.designs[0]).unwrap().answer_parts;
 
         assert_eq!(answer.len(), causes.len(), "{answer:?}");

@@ -148,7 +148,7 @@ fn answers(run: &Run) -> Vec<(Question, Vec<UiText>)> {
             continue;
         };
         // A read or a queued change of the members is explained by the step that took it.
-        if request.read_mode.is_none() && !request.command.starts_with("members=") {
+        if request.read_mode.is_none() && !request.command.as_str().starts_with("members=") {
             assert_ne!(sentences[0].key, "why.request-pending", "no reason after\n{}", run.session.script());
         }
         let awaited = possibly_awaited(request, run)

@@ -34,7 +34,7 @@ impl SequentialSpec for Key {
                 self.0.execute(command, RandomSource { seed: 0, node: NodeId::FIRST, command_index: 0 });
                 None
             }
-            Asks::Read(key) => Some(self.0.get(key)),
+            Asks::Read(key) => Some(self.0.get(key.as_str())),
         }
     }
 }
@@ -42,7 +42,7 @@ impl SequentialSpec for Key {
 /// Tries all orders of the requests about a key.
 fn by_definition(clients: &Clients, key: &str) -> bool {
     let is_about = |request: &Request| match request.read_mode {
-        Some(_) => *request.command == *key,
+        Some(_) => request.command.as_str() == key,
         None => request.command.written_key() == key,
     };
     let about = || clients.newest_first().filter(|(_, request)| is_about(request));
@@ -114,7 +114,7 @@ fn made_up(rng: &mut Rng) -> Clients {
                     clients.record_reply(
                         NodeId::FIRST,
                         Ticket { epoch: 0, index: number },
-                        done(&command, step),
+                        done(command.as_str(), step),
                         true,
                     );
                 }
@@ -152,7 +152,7 @@ fn long(rng: &mut Rng) -> Clients {
             store.execute(&command, dice);
         }
         if !is_lost {
-            clients.record_reply(NodeId::FIRST, ticket, done(&command, step + 2), true);
+            clients.record_reply(NodeId::FIRST, ticket, done(command.as_str(), step + 2), true);
         }
         let value =
             if rng.below(40) == 0 { late.clone() } else { rng.one_of(&[before.clone(), store.get("x")]) };

@@ -324,7 +324,7 @@ impl Run {
     fn judge_counts(&self, requests: &[&Request]) -> Result<(), String> {
         let stores = self.stores();
         for key in ["x", "y"] {
-            let of_key = |request: &&&Request| request.command.split('+').next() == Some(key);
+            let of_key = |request: &&&Request| request.command.as_str().split('+').next() == Some(key);
             let answer = |request: &&'_ &'_ Request| {
                 Some((request.reply()?.received_at.step, count(&request.reply()?.result.value)))
             };
@@ -368,7 +368,9 @@ impl Run {
     fn judge_money(&self, requests: &[&Request]) -> Result<(), String> {
         let mut right: BTreeMap<&str, i64> =
             self.nodes()[1..].iter().map(|node| (node.name(), 100)).collect();
-        for change in requests.iter().filter(|it| it.reply().is_some()).flat_map(|it| it.command.split(' ')) {
+        for change in
+            requests.iter().filter(|it| it.reply().is_some()).flat_map(|it| it.command.as_str().split(' '))
+        {
             let (node, by) = change.split_once('=').unwrap();
             let by: i64 = by.parse().unwrap();
             let (node, sign) = node.split_at(node.len() - 1);
@@ -404,7 +406,7 @@ fn is_served(request: &Request) -> bool {
         }
         _ => false,
     };
-    is_last_word || request.command.starts_with("members=")
+    is_last_word || request.command.as_str().starts_with("members=")
 }
 
 fn told(number: u64, request: &Request) -> String {

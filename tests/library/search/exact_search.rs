@@ -202,7 +202,7 @@ fn the_message_level_search_reaches_the_same_verdicts_for_values() {
             let is_reachable =
                 |name: &str| reachable.iter().find(|(_, about, _)| about == name).map(|it| it.2);
             // A free proposer can be asked for any value.
-            let Some((own, free)) = is_reachable(&name).zip(is_reachable("fresh")) else { continue };
+            let Some((own, free)) = is_reachable(name.as_str()).zip(is_reachable("fresh")) else { continue };
             assert_eq!(
                 own || free,
                 found.status == acceptors::ValueStatus::Possible,

@@ -44,7 +44,7 @@ fn a_proposer_tells_its_client_what_is_decided_whatever_it_asked_for() {
     let lines = ["request n1 X", "settle", "request n2 Y", "request n2 Z", "settle"];
     let (_, clients) = clients("paxos", &[], &lines);
     let first = clients.get(0).unwrap().reply().unwrap();
-    assert_eq!((&*first.result.command, first.result.index), ("X", None));
+    assert_eq!((first.result.command.as_str(), first.result.index), ("X", None));
     assert_matches!(&clients.get(1).unwrap().status, RequestStatus::Refused(Some(_)));
     assert!(clients.violation.is_none() && clients.has_replies());
 }

@@ -157,6 +157,6 @@ pub fn format_entries(log: &Log, after_index: u64) -> String {
 }
 
 fn format_entry(entry: &Entry) -> String {
-    let command = entry.command.as_deref().unwrap_or("no-op");
+    let command = entry.command_text().unwrap_or("no-op");
     format!("t{} {command}", entry.term)
 }

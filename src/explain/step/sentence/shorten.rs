@@ -54,7 +54,7 @@ impl Sentence {
 fn without_members(mut text: UiText) -> UiText {
     for (_, value) in &mut text.arguments {
         if let Datum::Command(command) = value
-            && labels::describe_configuration(command).is_some()
+            && labels::describe_configuration(command.as_str()).is_some()
         {
             *value = UiText::plain("account.change").into();
         }

@@ -82,11 +82,11 @@ impl PaxosRecord {
 
     /// The proposal with the most acceptors, and among equals the highest ballot. If a value is `wanted`, only proposals
     /// of that value count.
-    pub fn leading_proposal(&self, wanted: Option<&str>) -> Option<(Ballot, Command, NodeSet)> {
+    pub fn leading_proposal(&self, wanted: Option<&Command>) -> Option<(Ballot, Command, NodeSet)> {
         let mut proposals = Vec::new();
         self.accepted.for_each(|key, votes| {
             for (value, voters) in votes {
-                if wanted.is_none_or(|wanted| **value == *wanted) {
+                if wanted.is_none_or(|wanted| value == wanted) {
                     proposals.push((key, value.clone(), *voters));
                 }
             }

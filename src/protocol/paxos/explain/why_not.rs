@@ -168,7 +168,7 @@ fn accepted_in(ballot: Ballot, promisers: NodeSet) -> EarlierEvent {
 /// The event that chose a value, or else announced it.
 pub(super) fn settled(value: &Command) -> EarlierEvent {
     let value = value.clone();
-    EarlierEvent::first_satisfying(move |history| paxos_record(history).is_chosen_or_decided(&value))
+    EarlierEvent::first_satisfying(move |history| paxos_record(history).is_chosen_or_decided(value.as_str()))
 }
 
 /// The event that chose a value.

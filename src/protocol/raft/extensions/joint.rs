@@ -24,7 +24,7 @@ use crate::protocol::raft::{Message, Out, Raft, rules};
 /// Whether an entry is the C_old,new that a leader appended for this request.
 pub(crate) fn begins_change(entry: &Entry, request: &Request) -> bool {
     let Some(new_list) = new_list_of(entry) else { return false };
-    let requested = normalize_command(&request.command);
+    let requested = normalize_command(request.command.as_str());
     entry.term == request.ticket.epoch && requested.strip_prefix(PREFIX) == Some(new_list)
 }
 
@@ -37,7 +37,7 @@ fn joint_command(old: NodeSet, requested: &str) -> Command {
 
 /// The new members of an entry for C_old,new, as the client wrote them.
 fn new_list_of(entry: &Entry) -> Option<&str> {
-    let lists = entry.command.as_deref()?.strip_prefix(PREFIX)?;
+    let lists = entry.command_text()?.strip_prefix(PREFIX)?;
     let (_, new_list) = lists.split_once(SEPARATOR)?;
     Some(new_list)
 }
@@ -45,7 +45,7 @@ fn new_list_of(entry: &Entry) -> Option<&str> {
 impl Raft {
     /// Appends C_old,new for a request to change the voters.
     pub(super) fn enter_joint(&mut self, request: ChangeRequest, out: &mut Out) {
-        let command = joint_command(self.extensions.members.voters, &request.command);
+        let command = joint_command(self.extensions.members.voters, request.command.as_str());
         let entry = self.append_configuration(command, out);
 
         let reason = out.because(&rules::ENTER_JOINT).reading_new(&ROLE).reading_old(&MEMBERS);

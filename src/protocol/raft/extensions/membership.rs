@@ -94,7 +94,9 @@ impl Members {
 /// it.
 pub(crate) fn enable_option_for(config: &mut Config, event: &Event) {
     let is_change = match event {
-        Event::Request(_, command) => looks_like_configuration(command, config.option_is(&JOINT, "on")),
+        Event::Request(_, command) => {
+            looks_like_configuration(command.as_str(), config.option_is(&JOINT, "on"))
+        }
         Event::Admin(_, AdminCommand::ForceMembers(_)) => true,
         _ => false,
     };

@@ -3,7 +3,7 @@
 use super::entries::node_has_request;
 use super::{WriteFate, WriteFates};
 use crate::model::overview::{LostEntry, Observation, Tile, Tone};
-use crate::model::{Datum, Family, NodeNames, NodeSet, Request, UiText};
+use crate::model::{Command, Datum, Family, NodeNames, NodeSet, Request, UiText};
 
 /// The number of requests for which a stale read or the loss of an unconfirmed write is still news.
 const RECENT_REQUESTS: usize = 8;
@@ -31,7 +31,7 @@ impl WriteFates<'_> {
             }
             WriteFate::ConfirmedButMissingAt(node) => UiText::plain("observed.missing").with("node", node),
             WriteFate::OtherValueChosen(other) => UiText::plain("observed.contradicted")
-                .with("other", Tile::named_label(other.as_deref(), &self.facts.names)),
+                .with("other", Tile::named_label(other.as_ref().map(Command::as_str), &self.facts.names)),
             _ => return None,
         };
         Some(Observation { nodes: self.holders(request), ..loss(text, confirmed, &self.facts.names) })
@@ -80,13 +80,13 @@ fn lost_write(text: UiText, request: &Request, names: &NodeNames) -> Observation
     let command = request.reply().map_or(&request.command, |reply| &reply.result.command);
     let entry = LostEntry {
         index: request.ticket.index,
-        text: Tile::entry_text(Some(command), names),
+        text: Tile::entry_text(Some(command.as_str()), names),
         was_confirmed: request.reply().is_some(),
     };
     Observation { lost_entry: Some(entry), ..loss(text, command, names) }
 }
 
-fn loss(text: UiText, command: &str, names: &NodeNames) -> Observation {
-    let text = text.with("name", Tile::named_label(Some(command), names));
+fn loss(text: UiText, command: &Command, names: &NodeNames) -> Observation {
+    let text = text.with("name", Tile::named_label(Some(command.as_str()), names));
     Observation { text, tone: Tone::Bad, ..Observation::default() }
 }

@@ -30,8 +30,8 @@ impl NodeMapping {
 
         let translated = match event {
             Event::Request(node, command) => {
-                let is_understood =
-                    labels::describe_configuration(command).is_none() || main.profile() == twin.profile;
+                let is_understood = labels::describe_configuration(command.as_str()).is_none()
+                    || main.profile() == twin.profile;
                 is_understood.then(|| Event::Request(self.recipient(*node, main, twin), command.clone()))
             }
             Event::Read(node, key, mode) if *mode != ReadMode::Local => {

@@ -389,7 +389,7 @@ impl Runner {
             }
             Event::Request(node, command) => UiText::plain("way.request")
                 .with("node", *node)
-                .with("command", labels::short_command(command, NodeNames::STANDARD)),
+                .with("command", labels::short_command(command.as_str(), NodeNames::STANDARD)),
             _ => match self.message_phrase(event, before) {
                 Some(phrase) => phrase,
                 None => UiText::plain("way.command").with("command", command_of(event, before).to_string()),

@@ -151,7 +151,7 @@ impl Runner {
     /// the same value would look like the first. `None` if there is no need, or if the variant does not win.
     pub(crate) fn winning_script_with_value(&self, run: &Session, new_value: &str) -> Option<WinningScript> {
         let Suggestion::Move(Event::Request(node, value)) = self.next_move_of_way(run)? else { return None };
-        if !is_in_any_log(&value, &run.facts()) {
+        if !is_in_any_log(value.as_str(), &run.facts()) {
             return None;
         }
 
@@ -190,5 +190,5 @@ impl Runner {
 
 fn is_in_any_log(value: &str, facts: &Facts) -> bool {
     let mut entries = facts.nodes.iter().filter_map(NodeFacts::log).flat_map(|log| log.entries());
-    entries.any(|(_, entry)| entry.command.as_deref() == Some(value))
+    entries.any(|(_, entry)| entry.command_text() == Some(value))
 }

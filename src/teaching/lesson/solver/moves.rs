@@ -125,7 +125,7 @@ pub(crate) fn request_value(lesson: &Lesson, task: &Task, node: NodeId) -> Comma
 
 /// A deposit with an amount that the lesson does not use, so that it cannot be mistaken for one that a goal names.
 fn with_new_amount(deposit: &Command, lesson: &Lesson) -> Option<Command> {
-    let (key, amount) = deposit.split_once("+=").filter(|_| !deposit.contains(' '))?;
+    let (key, amount) = deposit.as_str().split_once("+=").filter(|_| !deposit.as_str().contains(' '))?;
     let amount: u32 = amount.parse().ok()?;
 
     let is_used = |command: &Command| {

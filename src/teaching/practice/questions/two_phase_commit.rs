@@ -312,7 +312,7 @@ fn record_key(view: &NodeView<'_>, given_state: &GivenState) -> &'static str {
 /// The change for which a participant has locked its account, or nothing.
 fn locked_change(view: &NodeView<'_>) -> Datum {
     match view.node.read(fields::LOCK.whole()) {
-        Datum::Command(change) => labels::short_command(&change, NodeNames::STANDARD).into(),
+        Datum::Command(change) => labels::short_command(change.as_str(), NodeNames::STANDARD).into(),
         _ => Datum::Nothing,
     }
 }

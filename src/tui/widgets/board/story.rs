@@ -71,7 +71,8 @@ fn draw_client(
     let room = usize::from(area.width);
     let command = catalog.format(&client.command);
     let read = notes.request_at(client.node).filter(|request| request.read_mode.is_some());
-    let label = read.map_or_else(|| command.clone(), |read| LessonStory::label_of_read(&read.command));
+    let label =
+        read.map_or_else(|| command.clone(), |read| LessonStory::label_of_read(read.command.as_str()));
     let request = state.story.request(&label);
     // Without tiles, colors stand for terms.
     let color = theme.term_text(

@@ -184,11 +184,12 @@ fn members(run: &Run) -> Checked {
     let (text, facts) = (show(run, "members"), run.now());
     let committed = &super::committed::committed_log(&run.states);
     let last_change = |log: &synod::model::Log| {
-        log.last_index_where(|it| it.command.as_ref().is_some_and(|it| it.starts_with("members=")))
+        log.last_index_where(|it| it.command.as_ref().is_some_and(|it| it.as_str().starts_with("members=")))
     };
     let expected = match committed.entry(last_change(committed)).and_then(|entry| entry.command.clone()) {
         Some(list) => {
-            let names = list["members=".len()..].split([',', '+']).filter_map(|name| name.parse().ok());
+            let names =
+                list.as_str()["members=".len()..].split([',', '+']).filter_map(|name| name.parse().ok());
             Datum::Nodes(names.collect())
         }
         None => get(&run.states[0], facts.nodes[0].id, "members"),

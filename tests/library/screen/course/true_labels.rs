@@ -255,7 +255,7 @@ fn unnamed_learned_value(app: &State, screen: &str) -> Option<String> {
         let (before, _) = rows[top].split_once(&format!("╔{title}"))?;
         let part = 2 * before.matches('╔').count() + 1;
         let mut lines = rows[top + 1..].iter().map_while(|row| row.split('║').nth(part));
-        if !lines.any(|line| line.contains(&*learned)) {
+        if !lines.any(|line| line.contains(learned.as_str())) {
             return Some(format!("{} has learned {learned}", node.id));
         }
     }

@@ -32,7 +32,7 @@ pub(super) fn answers(facts: &Facts) -> Vec<&'static str> {
 fn holders(facts: &Facts, command: &str) -> Vec<NodeId> {
     let running = facts.nodes.iter().filter(|node| node.up);
     let holding = running.filter(|node| {
-        node.log().unwrap().entries().iter().any(|(_, entry)| entry.command.as_deref() == Some(command))
+        node.log().unwrap().entries().iter().any(|(_, entry)| entry.command_text() == Some(command))
     });
     holding.map(|node| node.id).collect()
 }
@@ -337,7 +337,7 @@ fn crash_during_write(protocol: &str, other: &str, seed: u64) {
     }
     player.press(&format!("{leader} k k"));
 
-    let [own, twin] = both(&player.app).map(|facts| holders(&facts, &command));
+    let [own, twin] = both(&player.app).map(|facts| holders(&facts, command.as_str()));
     assert_eq!(own, twin, "{}", player.keys);
 }
 

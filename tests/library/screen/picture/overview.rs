@@ -46,7 +46,7 @@ fn check_table(overview: &Overview, facts: &Facts) {
             assert_eq!(tile.committed, committed);
             // A decided slot shows the decision, which may differ from what the node once accepted.
             if let Some(command) =
-                entry.command.as_deref().filter(|it| *it != "–" && (!committed || entry.request_number == 0))
+                entry.command_text().filter(|it| *it != "–" && (!committed || entry.request_number == 0))
             {
                 assert_eq!(catalog.format(&tile.text), labels::short_command(command, NodeNames::STANDARD));
             }

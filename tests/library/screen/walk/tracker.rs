@@ -333,7 +333,7 @@ fn client_follows_tracker(frame: &Frame<'_>) -> Verdict {
         if facts.profile.name == TWO_PHASE_COMMIT {
             argument(&round.title, "index") == request.ticket.index.into()
         } else {
-            argument(&round.title, "value").to_string() == *request.command
+            argument(&round.title, "value").to_string() == request.command.as_str()
         }
     };
 

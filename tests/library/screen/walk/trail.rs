@@ -252,8 +252,8 @@ fn ends_in_value(text: &str, frame: &Frame<'_>) -> bool {
     const LEAST_KEPT: usize = 4;
 
     frame.lab.run.facts().clients.newest_first().any(|(_, request)| {
-        let mut cuts = request.command.char_indices().skip(LEAST_KEPT);
-        cuts.any(|(end, _)| text.ends_with(&request.command[..end]))
+        let mut cuts = request.command.as_str().char_indices().skip(LEAST_KEPT);
+        cuts.any(|(end, _)| text.ends_with(&request.command.as_str()[..end]))
     })
 }
 

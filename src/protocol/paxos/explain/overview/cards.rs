@@ -46,11 +46,11 @@ fn proposer_body(paxos: &Paxos) -> Vec<StateCell> {
     let mut body = vec![StateCell::of_text(UiText::plain("map.ballot").with("ballot", proposer.ballot))];
     if proposer.phase == Phase::Propose {
         body.push(StateCell::of_text(
-            UiText::plain("map.proposes").with("value", Tile::label(Some(&proposer.value))),
+            UiText::plain("map.proposes").with("value", Tile::label_of(&proposer.value)),
         ));
     } else if proposer.phase == Phase::Prepare && paxos.decided.is_none() {
         body.push(StateCell::of_text(
-            UiText::plain("map.wants").with("value", Tile::label(Some(&proposer.client_value))),
+            UiText::plain("map.wants").with("value", Tile::label_of(&proposer.client_value)),
         ));
     }
     body.extend(decision_line(paxos));
@@ -67,11 +67,11 @@ fn accepted_line(paxos: &Paxos) -> StateCell {
     let Some((ballot, value)) = &paxos.disk.accepted else {
         return StateCell::of_text("map.no-value".into());
     };
-    let text = UiText::plain("map.accepted").with("value", Tile::label(Some(value))).with("ballot", *ballot);
+    let text = UiText::plain("map.accepted").with("value", Tile::label_of(value)).with("ballot", *ballot);
     StateCell::of_text(text).with_hue(ballot.hue())
 }
 
 fn decision_line(paxos: &Paxos) -> Option<StateCell> {
-    let text = UiText::plain("map.decided").with("value", Tile::label(Some(paxos.decided.as_ref()?)));
+    let text = UiText::plain("map.decided").with("value", Tile::label_of(paxos.decided.as_ref()?));
     Some(StateCell { tone: Tone::Good, ..StateCell::of_text(text) })
 }

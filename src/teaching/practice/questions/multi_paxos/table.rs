@@ -16,7 +16,7 @@ const SLOT_PHASES: [&str; 2] = ["tracker.propose", "tracker.decide"];
 /// The short form of a value.
 fn label(value: &Datum) -> String {
     match value {
-        Datum::Command(command) => Tile::label(Some(command)),
+        Datum::Command(command) => Tile::label_of(command),
         _ => Tile::label(None),
     }
 }

@@ -141,7 +141,7 @@ pub fn text_arguments(view: &NodeView<'_>) -> Vec<(&'static str, Datum)> {
 }
 
 fn entry_label(entry: &Entry) -> String {
-    format!("t{} {}", entry.term, Tile::label(entry.command.as_deref()))
+    format!("t{} {}", entry.term, Tile::label(entry.command_text()))
 }
 
 /// The nodes that a request for a membership change names.

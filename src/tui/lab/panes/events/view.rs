@@ -99,7 +99,7 @@ pub(crate) fn idle_action_text(cx: PaneContext<'_>, event: &Event) -> String {
             } else {
                 "lab.idle-request"
             };
-            UiText::plain(key).with("value", Tile::named_label(Some(command), &run.facts().names))
+            UiText::plain(key).with("value", Tile::named_label(Some(command.as_str()), &run.facts().names))
         }
         Event::Restart(_) => UiText::plain("lab.next-restart"),
         _ => UiText::plain("lab.next-resume"),

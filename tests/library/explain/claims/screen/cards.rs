@@ -74,7 +74,7 @@ fn line(name: &str) -> Option<Check> {
         "ballot" | "no-ballot" => |claim| own_ballot(card(claim)) == claim.value("ballot"),
         "wants" => |claim| {
             let mut requests = claim.now().clients.newest_first().filter(|(_, it)| it.node == card(claim).id);
-            requests.any(|(_, it)| *it.command == claim.value("value").to_string())
+            requests.any(|(_, it)| it.command.as_str() == claim.value("value").to_string())
         },
         "proposes" => |claim| {
             claim.raw.sent().any(|it| {

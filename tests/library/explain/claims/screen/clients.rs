@@ -22,7 +22,7 @@ pub fn is_true(text: &UiText, request: &Request, node: NodeId, raw: &Raw) -> boo
             request.read_mode.is_none() && reply.result.command == request.command
         }
         (RequestStatus::Acknowledged(reply), "fate.got-other") => {
-            argument(text, "value").to_string() == *reply.result.command
+            argument(text, "value").to_string() == reply.result.command.as_str()
         }
         (RequestStatus::Acknowledged(reply), "clients.got" | "clients.got-stale") => {
             argument(text, "value") == reply.result.value
@@ -72,7 +72,7 @@ pub fn is_tracked(number: u64, round: Option<&TrackedRound>, raw: &Raw) -> bool 
     let is_subject = |(name, value): &(&str, Datum)| match *name {
         "index" => *value == request.ticket.index.into(),
         // With a bug, a proposer puts `null` in place of the command.
-        "value" => [&*request.command, "null"].contains(&&*value.to_string()),
+        "value" => [request.command.as_str(), "null"].contains(&&*value.to_string()),
         _ => false,
     };
     round.is_some_and(|round| {

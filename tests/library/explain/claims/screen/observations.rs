@@ -231,7 +231,9 @@ fn is_named(claim: Claim<'_>, command: &str) -> bool {
 /// Whether a request with the claim's command has had a reply, and passes a test.
 fn was_confirmed(claim: Claim<'_>, test: impl Fn(&Request) -> bool) -> bool {
     let mut requests = claim.now().clients.newest_first();
-    requests.any(|(_, it)| it.reply().is_some_and(|reply| is_named(claim, &reply.result.command)) && test(it))
+    requests.any(|(_, it)| {
+        it.reply().is_some_and(|reply| is_named(claim, reply.result.command.as_str())) && test(it)
+    })
 }
 
 fn has_write(node: &NodeFacts, request: &Request) -> bool {
@@ -253,7 +255,7 @@ fn loss(name: &str) -> Option<Check> {
         "vanished" => |claim| {
             let mut requests =
                 claim.now().clients.newest_first().filter(|(_, it)| it.node == claim.node("node").id);
-            requests.any(|(_, it)| is_named(claim, &it.command) && it.reply().is_none())
+            requests.any(|(_, it)| is_named(claim, it.command.as_str()) && it.reply().is_none())
         },
         "stale-read" | "empty-read" => |claim| {
             let mut stale = claim
@@ -290,7 +292,11 @@ fn is_wanted(claim: Claim<'_>) -> bool {
     let Datum::Ballot(ballot) = claim.value("ballot") else { return false };
     let is_current = part(&field(claim.raw.node(ballot.proposer), "proposer"), "ballot") == ballot.into();
     is_current
-        && claim.now().clients.newest_first().any(|(_, it)| *it.command == claim.value("wish").to_string())
+        && claim
+            .now()
+            .clients
+            .newest_first()
+            .any(|(_, it)| it.command.as_str() == claim.value("wish").to_string())
 }
 
 /// Whether each value was sent in a Propose, or was accepted in the initial state.

@@ -215,7 +215,7 @@ pub fn lacks_other_command(claim: Claim<'_>, node: &NodeFacts) -> bool {
 
 fn has_applied_command(command: &str, claim: Claim<'_>, node: &NodeFacts) -> bool {
     let requests =
-        claim.now().clients.newest_first().filter(|(_, request)| *request.command == *command).count();
+        claim.now().clients.newest_first().filter(|(_, request)| request.command.as_str() == command).count();
     let entries = node.log().unwrap().entries();
     entries.iter().filter(|(_, entry)| entry.to_string() == command).count() >= requests
 }

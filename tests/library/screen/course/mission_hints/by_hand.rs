@@ -96,7 +96,7 @@ fn names_move(app: &App, seen: &str, event: &Event, before: &Facts) -> bool {
             says("way.time-out", node.name(), "") || says("way.heartbeat", node.name(), "")
         }
         Event::Request(node, value) => {
-            let amount = value.rsplit('=').next().unwrap();
+            let amount = value.as_str().rsplit('=').next().unwrap();
             says("way.request", node.name(), "") && squeezed(seen).contains(amount)
         }
         _ => says("mission.offer-network", "", ""),
