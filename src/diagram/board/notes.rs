@@ -3,7 +3,7 @@
 use super::shards::Resharding;
 use super::story::{StoryState, TranslatedPhrase};
 use crate::i18n::MessageCatalog;
-use crate::model::overview::{Overview, RoundKind, RoundState, Tone};
+use crate::model::overview::{Overview, RoundKind, RoundState};
 use crate::model::{Datum, Facts, NodeSet, UiText, Violation};
 use crate::model::{NodeId, Request};
 use crate::util::text::join;
@@ -130,13 +130,9 @@ pub(super) fn injected_bugs(facts: &Facts, hides_names: bool) -> Option<UiText> 
 
 /// Shows as failures the successes that make up a violation: the elections of two leaders, or two chosen values.
 pub(super) fn mark_violation(overview: &mut Overview, violation: &Violation, facts: &Facts) {
-    let mut is_about_choice = false;
-    for (total, tone) in overview.table.grid.columns.iter_mut().filter_map(|column| column.footer.as_mut()) {
-        if *tone == Tone::Good && names_witnessed_value(total, violation) {
-            *tone = Tone::Bad;
-            is_about_choice = true;
-        }
-    }
+    let is_witnessed = |value: &String| violation.values.iter().any(|(_, it)| it.to_string() == *value);
+    let columns = &overview.table.grid.columns;
+    let is_about_choice = columns.iter().filter_map(|column| column.chosen_value.as_ref()).any(is_witnessed);
 
     let rivals = rival_leaders(violation, facts);
     for round in &mut overview.rounds {
@@ -148,11 +144,6 @@ pub(super) fn mark_violation(overview: &mut Overview, violation: &Violation, fac
             round.state = RoundState::Stuck(guarantee_name(violation.guarantee));
         }
     }
-}
-
-fn names_witnessed_value(total: &UiText, violation: &Violation) -> bool {
-    let Some((_, value)) = total.arguments.iter().find(|(name, _)| *name == "value") else { return false };
-    violation.values.iter().any(|(_, witnessed)| witnessed.to_string() == value.to_string())
 }
 
 /// The nodes that were elected in the same term, and are still in it.

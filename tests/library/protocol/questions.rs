@@ -1,5 +1,5 @@
-//! What a protocol says about a state: the open question with each node's answer, the questions for `why-not`, remarks
-//! on logs, and results.
+//! What a protocol says about a state: the open question with each node's answer, the questions for `why-not`, and
+//! results.
 
 use synod::catalog::{Setup, protocol};
 use synod::model::Selector;
@@ -26,15 +26,6 @@ fn open(session: &Session) -> String {
         with.iter().fold(String::from(word), |question, value| format!("{question} {value}"))
     });
     written.collect::<Vec<_>>().join(", ")
-}
-
-/// The remark on a server's log, and the entry that it is about.
-fn remark(session: &Session, node: usize) -> String {
-    let remarks = (session.facts().profile.log_remarks)(&session.facts());
-    let Some(saying) = remarks.get(node - 1).and_then(|forms| forms.first()) else { return "nothing".into() };
-    let index = saying.arguments.iter().find(|(name, _)| *name == "index").map(|(_, index)| index);
-    let name = saying.key.trim_start_matches("pane.remark-");
-    index.map_or(name.into(), |index| format!("{name} {index}"))
 }
 
 /// A field of the first node.
@@ -391,69 +382,6 @@ fn why_not_offers_questions_about_missing_paxos_events() {
                 .join(", ")
         },
         &[("request n1 X", "choose X"), ("request n2 Y", "choose X, choose Y"), ("settle", "")],
-    );
-}
-
-#[test]
-fn remarks_describe_what_a_leader_is_about_to_learn_about_a_log() {
-    check(
-        "cluster raft nodes=3 seed=1",
-        |session| remark(session, 2),
-        &[
-            ("fire n1 election", "nothing"),
-            ("deliver n1>n2 vote", "nothing"),
-            ("deliver n2>n1 vote-reply", "nothing"),
-            ("request n1 x", "entries 1"),
-            ("deliver n1>n2 append #2", "answer 1"),
-            ("hold n2>n1 append-reply", "answer-held 1"),
-            ("drop n2>n1 append-reply", "unknown 1"),
-            ("fire n1 heartbeat", "unknown 1"),
-            ("deliver n1>n2 append #2", "answer 1"),
-            ("deliver n2>n1 append-reply", "behind 1"),
-            ("settle", "behind 1"),
-            ("fire n1 heartbeat", "behind 1"),
-            ("settle", "nothing"),
-            // A reply with no new information is omitted.
-            ("fire n1 heartbeat", "nothing"),
-            ("deliver n1>n2 append", "nothing"),
-            ("settle", "nothing"),
-            // Of two messages, the one with more content counts; on a tie, the one that is not held.
-            ("request n1 y", "entries 2"),
-            ("request n1 z", "entries 3"),
-            ("hold n1>n2 append #2", "entries-held 3"),
-            ("fire n1 heartbeat", "entries 3"),
-            ("settle", "behind 3"),
-        ],
-    );
-    // Messages of n1's first term are refused when it leads the second.
-    check(
-        "cluster raft nodes=3 seed=1",
-        |session| remark(session, 2),
-        &[
-            ("fire n1 election", "nothing"),
-            ("settle", "nothing"),
-            ("request n1 x", "entries 1"),
-            ("crash n1", "nothing"),
-            ("restart n1", "nothing"),
-            ("fire n1 election", "nothing"),
-            ("deliver n1>n3 vote", "nothing"),
-            ("deliver n3>n1 vote-reply", "lacks"),
-        ],
-    );
-    // The leader of the next term refuses n1, which steps down before it learns that.
-    check(
-        "cluster raft nodes=3 seed=1",
-        |session| remark(session, 1),
-        &[
-            ("fire n1 election", "nothing"),
-            ("settle", "commit"),
-            ("fire n3 election", "commit"),
-            ("deliver n3>n2 vote", "commit"),
-            ("deliver n2>n3 vote-reply", "old"),
-            ("fire n1 heartbeat", "old"),
-            ("deliver n1>n3 append", "old"),
-            ("deliver n3>n1 append", "nothing"),
-        ],
     );
 }
 

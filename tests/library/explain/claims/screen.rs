@@ -27,7 +27,6 @@ mod offers;
 pub(super) mod raw;
 mod released;
 mod stalls;
-mod table;
 mod tracker;
 
 /// The number of actions after each random run.
@@ -103,7 +102,6 @@ fn check_of(key: &str) -> Option<Check> {
     hints::check(key)
         .or_else(|| stalls::check(key))
         .or_else(|| tracker::check(key))
-        .or_else(|| table::check(key))
         .or_else(|| observations::check(key))
 }
 
@@ -165,8 +163,7 @@ impl Audit<'_> {
         let lab = lab(&self.app);
         let rounds = lab.run.cache().overview.rounds.clone();
 
-        let mut texts = table::texts(&lab.run.cache().overview.table);
-        texts.extend(lab.hint.clone());
+        let mut texts = Vec::from_iter(lab.hint.clone());
         texts.extend(observations::texts(&lab.run.cache().overview.table.grid));
         let card_texts = cards::texts(&lab.run.cache().overview);
         let mut stalled = None;
@@ -285,11 +282,7 @@ fn refute(protocol: &str, count: u64, expected: &[&str]) {
 
 #[test]
 fn the_screen_of_raft_is_true() {
-    refute(
-        "raft",
-        by_tier(1, 40),
-        &[stalls::COMPLETE, "round.reply-cut", "hint.no-majority", "table.stored"],
-    );
+    refute("raft", by_tier(1, 40), &[stalls::COMPLETE, "round.reply-cut", "hint.no-majority"]);
 }
 
 #[test]
@@ -382,7 +375,7 @@ fn what_is_said_about_a_late_promise_is_true() {
 
     audit.check_screen();
     audit.follow_offer(0);
-    conclude(&results, &["hint.late-promise: Back", "table.not-counted"]);
+    conclude(&results, &["hint.late-promise: Back"]);
 }
 
 #[test]
@@ -400,8 +393,8 @@ fn the_hints_of_a_failing_run_are_true() {
 }
 
 #[test]
-fn every_hint_notice_count_and_remark_in_the_catalog_has_a_check() {
-    let claims = ["hint.", "phase.", "tracker.count-", "pane.remark-", "observed."];
+fn every_hint_notice_and_count_in_the_catalog_has_a_check() {
+    let claims = ["hint.", "phase.", "tracker.count-", "observed."];
     let mut keys: Vec<String> = Language::En.catalog().all().map(|(key, _)| key).collect();
     // The speed of playback is no claim about the run.
     keys.retain(|key| claims.iter().any(|start| key.starts_with(start)) && !key.starts_with("phase.speed"));

@@ -6,7 +6,7 @@ use crate::screen::harness::{app, screen, session};
 use synod::catalog::PROTOCOLS;
 use synod::diagram::overview;
 use synod::i18n::Language;
-use synod::model::overview::{Overview, RoundState, Tone, TrackedRound};
+use synod::model::overview::{Overview, RoundState, TrackedRound};
 use synod::model::{
     Activity, Ballot, Datum, Event, Facts, NodeFacts, NodeNames, NodeSet, UiText, VoteStatus, labels,
 };
@@ -158,8 +158,7 @@ fn tracker_and_table_agree_with_the_facts() {
             overview.rounds.iter().for_each(|round| check_round(round, &facts));
             counts += overview.rounds.iter().filter_map(count).count();
             if name == "paxos" {
-                let is_chosen =
-                    overview.table.grid.columns.iter().any(|it| matches!(it.footer, Some((_, Tone::Good))));
+                let is_chosen = overview.table.grid.columns.iter().any(|it| it.chosen_value.is_some());
                 assert_eq!(is_chosen, !paxos_record(&facts.safety).chosen.is_empty());
             }
         }

@@ -322,13 +322,9 @@ fn requests_that_the_logs_cannot_tell_apart_share_a_round() {
 #[test]
 fn a_second_write_with_the_same_number_can_be_confirmed_too() {
     let commands = "write n1 x=1; settle; kill n1; wipe n1; restart n1; write n1 x=2; settle";
-    assert_eq!(last_total(&after("primary-backup", commands)), "complete");
-}
-
-/// The text below the last column of the table.
-fn last_total(app: &App) -> String {
-    let (text, _) = lab(app).run.cache().overview.table.grid.columns.last().unwrap().footer.clone().unwrap();
-    english(&[text])
+    let app = after("primary-backup", commands);
+    let last_write = lab(&app).run.cache().overview.table.grid.columns.last().unwrap();
+    assert!(last_write.tiles[0].as_ref().unwrap().committed);
 }
 
 #[test]

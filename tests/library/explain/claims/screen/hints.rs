@@ -4,7 +4,6 @@ use super::offers::Offer::{self, Advance, Back, DropLeft, Heal, Kill, Request, R
 use super::raw::{
     after, are_connected, common, has_cuts, has_majority, is_majority, last_index, leads, repairs_needed,
 };
-use super::table::is_old_entry_committed;
 use super::{Check, Claim};
 use synod::model::{Event, RequestStatus};
 
@@ -239,4 +238,11 @@ fn has_bug_acted(claim: Claim<'_>) -> bool {
 
 fn has_bug_acted_here(claim: Claim<'_>) -> bool {
     claim.is("step", claim.raw.steps.len()) && has_bug_acted(claim)
+}
+
+/// Whether the leader's entry is committed; `None` unless it is from an earlier term.
+fn is_old_entry_committed(claim: Claim<'_>) -> Option<bool> {
+    let leader = claim.now().newest_leader()?;
+    let index = claim.number("index");
+    (leader.log()?.term_at(index)? < leader.epoch).then(|| claim.raw.is_committed(leader, index))
 }

@@ -41,10 +41,6 @@ fn false_hints_counts_and_verdicts_are_refuted() {
             UiText::plain("hint.election"),
         ),
         (
-            "raft nodes=5 option=members=3; timeout n1; settle; write n1 x=1; deliver n1>n2; kill n1",
-            UiText::plain("table.stored").with("index", 1_u64).with("have", 2_u64).with("all", 5_u64),
-        ),
-        (
             "raft; timeout n1; settle; write n1 x=1; settle; kill n1; timeout n2; settle",
             UiText::plain("phase.idle-earlier-term").with("index", 1_u64),
         ),

@@ -297,7 +297,7 @@ fn runs_from_lessons_do_not_push_the_users_own_out_of_the_list() {
     open(&mut app, &["more", "earlier-runs"]);
     press_without_frames(&mut app, "end ↑");
     assert!(screen(&mut app, WIDE).contains("Raft"));
-    assert_eq!(app.home.items(app.language).len(), 50 + 1 + 1);
+    assert_eq!(app.home.items().len(), 50 + 1 + 1);
 }
 
 #[test]
