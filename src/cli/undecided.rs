@@ -65,7 +65,7 @@ impl UndecidedReport {
     /// The lines of the report, wrapped at `columns`. The last is the [`command_with_confirmations`], which stays whole
     /// for copying.
     pub fn lines(&self, typed: &[String], columns: usize, catalog: &MessageCatalog) -> Vec<String> {
-        let headline = UiText::plain("undecided.headline").with("text", catalog.format(&self.likely_result));
+        let headline = UiText::plain("undecided.headline").with("text", self.likely_result.clone());
         let mut lines = wrap(&catalog.format(&headline), columns);
 
         lines.push(String::new());

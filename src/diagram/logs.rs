@@ -93,7 +93,7 @@ impl LogFigure {
         let step = Timeline::of(history).current_step_number();
         let table = table_after(history, step);
         let mut figure = LogFigure::of_table(&table, step, catalog);
-        let heading = UiText::plain("sequence.logs-at-end").with("text", catalog.format(&table.title));
+        let heading = UiText::plain("sequence.logs-at-end").with("text", table.title.clone());
         figure.rows[0][0] = Cell::new(&catalog.format(&heading));
 
         let replaced = replaced_since(first_step, history, &table);
@@ -121,9 +121,7 @@ impl LogFigure {
             notes.push(catalog.format(&UiText::plain("sequence.logs-omitted").with("count", first - 1)));
         }
 
-        let title = UiText::plain("sequence.logs-title")
-            .with("text", catalog.format(&table.title))
-            .with("step", step);
+        let title = UiText::plain("sequence.logs-title").with("text", table.title.clone()).with("step", step);
         LogFigure { title: catalog.format(&title), rows: cells(table, catalog), notes }
     }
 

@@ -30,6 +30,12 @@ pub(crate) fn split_at_keys(text: &str) -> impl Iterator<Item = (&str, bool)> {
     text.split('`').zip([false, true].into_iter().cycle())
 }
 
+/// A text for a place that does not set its keys apart.
+#[cfg(feature = "screen")]
+pub(crate) fn with_plain_keys(text: &str) -> String {
+    split_at_keys(text).map(|(part, _)| part).collect()
+}
+
 /// Cuts a text to `columns`. If something is missing, it ends with `ellipsis`, provided that this fits.
 pub fn cut(text: &str, columns: usize, ellipsis: &str) -> String {
     if width(text) <= columns {

@@ -37,7 +37,7 @@ pub(crate) fn describe_wrong_step(
         return lines;
     };
 
-    let problem = catalog.format(&reason.text(profile.name));
+    let problem = reason.text(profile.name);
     lines.push(catalog.fill("try.problem", &[handler_argument, ("problem", problem.into())]));
     if lacks_valid_response(reason) {
         // An invalid response breaks no rule. It may come with a shell command that repeats the request.

@@ -135,7 +135,7 @@ impl ServerProcess {
                 return Err(output.timeout_error(limit).of_kind(kind));
             }
             if let Some(catalog) = announcer.take_if(|_| start.elapsed() >= SLOW_START) {
-                let problem = catalog.format(&output.timeout_error(SLOW_START));
+                let problem = output.timeout_error(SLOW_START);
                 let text = UiText::plain("written.slow-start").with("problem", problem);
                 report::print_notice(&text.with("seconds", limit.as_secs()), catalog);
             }

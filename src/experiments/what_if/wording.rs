@@ -49,7 +49,7 @@ pub(crate) fn describe_failure(finding: &FailingRun, catalog: &MessageCatalog) -
         Failure::ServerBrokeRule => catalog.fill("try.wrong-step", &[("step", finding.events.len().into())]),
         Failure::Stuck { reason: obstacle, down, .. } => {
             let key = if down.is_empty() { "what-if.stuck-all-up" } else { "what-if.stuck" };
-            let obstacle = catalog.format(&describe_obstacle(*obstacle));
+            let obstacle = describe_obstacle(*obstacle);
             catalog.fill(key, &[("what", obstacle.into()), ("down", (*down).into())])
         }
     };
@@ -62,9 +62,8 @@ pub(crate) fn describe_failure(finding: &FailingRun, catalog: &MessageCatalog) -
 
 /// The evidence for a violation, and the name of the guarantee.
 fn describe_violation(finding: &FailingRun, evidence: &UiText, catalog: &MessageCatalog) -> String {
-    let evidence = catalog.format(evidence);
-    let guarantee = finding.failure.name().map(|name| catalog.format(&name));
-    catalog.fill("what-if.violated", &[("what", evidence.into()), ("name", guarantee.into())])
+    let guarantee = finding.failure.name();
+    catalog.fill("what-if.violated", &[("what", evidence.clone().into()), ("name", guarantee.into())])
 }
 
 /// Why a cluster makes no progress.

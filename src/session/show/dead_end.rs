@@ -93,7 +93,7 @@ fn request_line(request: &Request, facts: &Facts, catalog: &MessageCatalog) -> S
         (argument_name, (&request.command).into()),
         ("time", sent.time.into()),
         ("step", sent.step.into()),
-        ("answer", catalog.format(&clients::status_text(request, facts)).into()),
+        ("answer", clients::status_text(request, facts).into()),
     ];
     let mut line = format!("{mark} {}", catalog.fill(key, &values));
 

@@ -314,7 +314,7 @@ fn answer_text(case: &PracticeCase, index: usize, catalog: &MessageCatalog) -> S
 
 /// Fills a catalog entry with the message of a case, its receiver, and its sender if it has one.
 fn describe_arrival(case: &PracticeCase, key: &str, catalog: &MessageCatalog) -> String {
-    let text = catalog.format(&case.message_text());
+    let text = case.message_text();
     let receiver = case.learner_node();
     let mut values = vec![("node", Datum::from(receiver)), ("message", text.into())];
     if let Some(message) = case.message() {

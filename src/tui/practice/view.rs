@@ -192,7 +192,7 @@ pub fn heading(practice: &Practice, catalog: &MessageCatalog) -> Heading {
         (Phase::End, _) => game.into(),
         (Phase::FindingCase(_), _) => catalog.get("round.draws").into(),
         (Phase::FindingConsequence(_), _) => catalog.get("round.looks").into(),
-        (_, Some(other)) => catalog.fill("round.other", &[("who", catalog.format(&other.intro()).into())]),
+        (_, Some(other)) => catalog.fill("round.other", &[("who", other.intro().into())]),
         _ => catalog.format(&practice.current_question().intro()),
     };
 

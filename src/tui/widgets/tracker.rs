@@ -337,6 +337,6 @@ pub fn describe_round(round: &TrackedRound, catalog: &MessageCatalog) -> Option<
         (_, None) => phase,
     };
 
-    let title = catalog.format(&round.title);
+    let title = round.title.clone();
     Some(catalog.fill("tracker.counted", &[("phase", title.into()), ("count", state.into())]))
 }

@@ -12,7 +12,7 @@ use crate::tui::lab::layout::LabLayout;
 use crate::tui::lab::panes::explanation;
 use crate::tui::widgets::frame::SIDE_MARGINS;
 use crate::tui::widgets::paint::Wording;
-use crate::util::text_layout::wrap;
+use crate::util::text_layout::{with_plain_keys, wrap};
 
 /// Puts the name of the round before a text about it.
 pub fn with_title(stall: &StalledRound, text: String, wording: Wording, catalog: &MessageCatalog) -> String {
@@ -26,7 +26,7 @@ pub fn with_title(stall: &StalledRound, text: String, wording: Wording, catalog:
 /// The notice with its first `count` sentences and its advice.
 fn version(stall: &StalledRound, count: usize, wording: Wording, catalog: &MessageCatalog) -> String {
     let texts = stall.sentences[..count].iter().chain(&stall.key_advice);
-    let text = describe::join_sentences(texts.map(|text| wording.format(text, catalog))).replace('`', "");
+    let text = with_plain_keys(&describe::join_sentences(texts.map(|text| wording.format(text, catalog))));
     if count == 0 { text } else { with_title(stall, text, wording, catalog) }
 }
 

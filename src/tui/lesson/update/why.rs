@@ -136,7 +136,7 @@ fn describe_event(step: &Step, facts: &Facts, show: &Visibility, catalog: &Messa
         (Event::Deliver(_), Some(message)) => {
             let shown = ShownMessage::of(message, facts, show);
             let text = UiText::plain(shown.key_for_self_or_peer("story.did", "story.received"))
-                .with("message", catalog.format(&shown.label))
+                .with("message", shown.label.clone())
                 .with("from", shown.from)
                 .with("node", shown.to);
             catalog.format(&text)

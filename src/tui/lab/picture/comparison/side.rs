@@ -48,7 +48,7 @@ impl<'a> Side<'a> {
         let has_same_faults = matches!(other.kind, OtherRun::SameFaults(_));
         let refusal = twin.refusal(history.cursor()).map(|refusal| {
             if has_same_faults {
-                catalog.fill("versus.not-copied", &[("reason", catalog.format(refusal).into())])
+                catalog.fill("versus.not-copied", &[("reason", refusal.clone().into())])
             } else {
                 describe_impossible(refusal, catalog)
             }
