@@ -56,7 +56,7 @@ impl<'a> Evaluation<'a> {
     }
 
     /// Whether a condition holds. False if it cannot be evaluated.
-    pub fn is_true(mut self, condition: &Expression) -> bool {
+    pub fn holds(mut self, condition: &Expression) -> bool {
         self.reports_errors = false;
         self.evaluate(condition).is_ok_and(|value| value.is_true())
     }

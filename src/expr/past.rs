@@ -26,7 +26,7 @@ impl ExprMemory {
     pub fn observe(&mut self, expression: &CompiledExpr, facts: &Facts) {
         // An inner `ever` comes first in the list, so an outer one sees its new value.
         for (index, condition) in expression.watched.iter().enumerate() {
-            if self.first_held[index].is_none() && Evaluation::with_past(facts, self).is_true(condition) {
+            if self.first_held[index].is_none() && Evaluation::with_past(facts, self).holds(condition) {
                 self.first_held[index] = Some(facts.step);
             }
         }
@@ -41,7 +41,7 @@ impl ExprMemory {
 
     /// Whether the expression holds in one of the observed states. False if it cannot be evaluated there.
     pub fn holds(&self, expression: &CompiledExpr, facts: &Facts) -> bool {
-        Evaluation::with_past(facts, self).is_true(&expression.root)
+        Evaluation::with_past(facts, self).holds(&expression.root)
     }
 
     /// Whether the condition of the `ever` with this index had held by a step.
