@@ -51,7 +51,8 @@ fn misorder(rows: &Rows, trace: &Trace) -> Option<&'static str> {
         for (&earlier, _) in places.range(..number).filter(|(_, other)| **other > row) {
             let earlier = step(trace, earlier);
             let sender = moved(earlier).map(|it| it.from());
-            if actor(later).is_some() && [actor(earlier), sender].contains(&actor(later)) {
+            let shares_lifeline = actor(later).is_some() && [actor(earlier), sender].contains(&actor(later));
+            if shares_lifeline && !is_idle_denial_before_grant(earlier, later) {
                 return Some("a lifeline is out of order");
             }
             if moved(later)
@@ -65,6 +66,12 @@ fn misorder(rows: &Rows, trace: &Trace) -> Option<&'static str> {
         }
     }
     None
+}
+
+/// A denied vote that changes nothing does not split the granted ones.
+fn is_idle_denial_before_grant(earlier: &Step, later: &Step) -> bool {
+    let vote = |step| moved(step)?.field("vote_granted");
+    vote(earlier) == Some(false.into()) && vote(later) == Some(true.into()) && !changes_node(earlier)
 }
 
 fn has_unlike_messages(row: &[u64], trace: &Trace) -> bool {
@@ -85,15 +92,18 @@ fn has_unlike_messages(row: &[u64], trace: &Trace) -> bool {
     })
 }
 
-/// Whether a step must have a row, judged from the states around it and not from its rules.
-fn must_be_drawn(step: &Step) -> bool {
-    let changes_node = step.before_and_after.as_ref().is_some_and(|(before, after)| {
+fn changes_node(step: &Step) -> bool {
+    step.before_and_after.as_ref().is_some_and(|(before, after)| {
         let mut stored = after.profile.fields.iter().filter(|field| field.is_on_disk());
         stored.any(|field| before.read(field.whole()) != after.read(field.whole()))
             || before.status.activity != after.status.activity
             || before.commit_progress() != after.commit_progress()
             || before.field("votes") != after.field("votes")
-    });
+    })
+}
+
+/// Whether a step must have a row, judged from the states around it and not from its rules.
+fn must_be_drawn(step: &Step) -> bool {
     let is_notable = match step.event {
         Event::Deliver(_) => step.message.iter().chain(&step.sent).any(|it| is_refusal(&**it)),
         Event::Drop(_) => step.drop_cause.is_none(),
@@ -101,7 +111,7 @@ fn must_be_drawn(step: &Step) -> bool {
         _ => true,
     };
     is_notable
-        || changes_node
+        || changes_node(step)
         || has_bug(step)
         || !step.acknowledged.is_empty()
         || !step.violations.is_empty()
