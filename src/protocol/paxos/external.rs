@@ -16,6 +16,7 @@ mod check;
 pub static EXTERNAL_SERVER: ExternalServer<Paxos> = ExternalServer {
     state: state_in_request,
     disk_fields: &["promised", "accepted_ballot", "accepted_value"],
+    fields_of_roles: &[],
     // A Paxos response has only one form, so nothing is rewritten, and there is no faster way to read it.
     standardize: |_, _| {},
     includes_request_number: false,

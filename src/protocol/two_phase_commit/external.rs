@@ -27,6 +27,7 @@ use std::sync::Arc;
 pub static EXTERNAL_SERVER: ExternalServer<TwoPhaseCommit> = ExternalServer {
     state: state_in_request,
     disk_fields: &[],
+    fields_of_roles: &["open", "balance", "prepared"],
     standardize: |_, _| {},
     includes_request_number: true,
     read_answer: |request, answer| Ok(Box::new(ExternalStep::read(request, answer)?)),
