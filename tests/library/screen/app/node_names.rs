@@ -190,13 +190,14 @@ fn names_that_look_like_standard_ones_are_treated_like_any_others() {
         let folder = tempfile::tempdir().unwrap();
         let [plain, confusing] = ['q', 'n'].map(|letter| tour(folder.path(), letter, language, moment));
 
+        let is_checksum = |line: &str| line.starts_with("<!-- synod ");
         let mut faults = Vec::new();
         for ((way, plain), (_, confusing)) in plain.iter().zip(&confusing) {
             // A line may be cut between the letter and the number of a name.
             let [expected, confusing] =
                 [&renamed(plain, 'q', 'n', 0), confusing].map(|text| text.replace("q…", "n…"));
             if let Some((right, wrong)) =
-                expected.lines().zip(confusing.lines()).find(|(one, two)| one != two)
+                expected.lines().zip(confusing.lines()).find(|(one, two)| one != two && !is_checksum(one))
             {
                 faults.push(format!("{moment} + {way}:\n{right}\n{wrong}"));
             }

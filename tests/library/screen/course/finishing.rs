@@ -9,6 +9,7 @@ use synod::i18n::Language;
 use synod::teaching::lesson::format::TaskKind;
 use synod::teaching::lesson::library::LessonCard;
 use synod::teaching::lesson::{Page, Runner, course};
+use synod::tui::app::screens::Screen;
 use synod::tui::app::{State, address};
 use synod::tui::lesson;
 
@@ -128,6 +129,9 @@ fn take_course(language: Language) {
                 with_score("course.lesson-done-scored", Tally::of([card].into_iter()).text(language));
             assert_reads(&mut state, &[if is_last { completion.clone() } else { result }]);
             lesson::update::open_next(&mut state);
+            if matches!(state.screens.top(), Screen::Practice(_)) {
+                press(&mut state, "pgdn");
+            }
         }
         let mut rows = ticked_rows(part, language);
         rows.push(with_score("course.your-score", Tally::of(cards()).total(language)));

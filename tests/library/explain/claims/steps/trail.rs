@@ -117,6 +117,13 @@ fn must_be_drawn(step: &Step) -> bool {
         || !step.violations.is_empty()
 }
 
+/// Whether a step has answered a request, and the clients' history is not linearizable.
+fn may_answer_wrong_read(step: &Step, lab: &Lab) -> bool {
+    let clients = &lab.run.facts().clients;
+    let mut replies = clients.newest_first().filter_map(|(_, request)| request.reply());
+    clients.violation.is_some() && replies.any(|reply| reply.received_at.step == step.number)
+}
+
 /// What is wrong with the row that the lab's current step has opened or joined.
 fn fault_of_last_step(lab: &Lab, trace: &Trace) -> Option<String> {
     let last = step(trace, lab.run.facts().step);
@@ -154,9 +161,10 @@ fn fault_of_last_step(lab: &Lab, trace: &Trace) -> Option<String> {
     }
 
     let mut steps = row.steps.iter().map(|it| step(trace, *it));
-    if (row.has_bug && !steps.clone().any(has_bug))
-        || row.has_violation != steps.any(|it| !it.violations.is_empty())
-    {
+    let violates = steps.clone().any(|it| !it.violations.is_empty());
+    let may_violate = violates || steps.clone().any(|it| may_answer_wrong_read(it, lab));
+    let is_marked_rightly = if row.has_violation { may_violate } else { !violates };
+    if (row.has_bug && !steps.any(has_bug)) || !is_marked_rightly {
         return Some("a bug or a violation is marked wrongly".into());
     }
     let result = row.result_text()?;
