@@ -9,7 +9,6 @@ use synod::i18n::Language;
 use synod::teaching::lesson::format::TaskKind;
 use synod::teaching::lesson::library::LessonCard;
 use synod::teaching::lesson::{Page, Runner, course};
-use synod::tui::app::screens::Screen;
 use synod::tui::app::{State, address};
 use synod::tui::lesson;
 
@@ -129,7 +128,8 @@ fn take_course(language: Language) {
                 with_score("course.lesson-done-scored", Tally::of([card].into_iter()).text(language));
             assert_reads(&mut state, &[if is_last { completion.clone() } else { result }]);
             lesson::update::open_next(&mut state);
-            if matches!(state.screens.top(), Screen::Practice(_)) {
+            // The lesson stays open until its cases are answered or skipped.
+            if state.screens.lesson().is_some_and(|open| open.id() == card.id) {
                 press(&mut state, "pgdn");
             }
         }
