@@ -184,7 +184,8 @@ fn missing_buttons(state: &mut State) -> Vec<String> {
     };
     let exists = |label: &str| match label.split_once(" › ") {
         Some((_, entry)) => has(&more, entry),
-        None => has(&page, label),
+        // The buttons of the nodes are named as a range.
+        None => label.split('–').all(|end| has(&page, end)),
     };
     let spans = page.items().flat_map(|item| &item.blocks).flat_map(|block| &block.spans);
     let missing = spans.filter(|span| is_key(span) && !exists(&span.text));
@@ -215,10 +216,9 @@ fn missing_buttons_in_lesson(id: &str, language: Language) -> Vec<String> {
 
 #[test]
 fn the_end_of_a_task_has_the_button_that_it_names() {
-    assert_eq!(
-        missing_buttons_in_lesson("raft-election-restriction/lose-a-write", Language::En.with_touch(true)),
-        [""; 0]
-    );
+    for task in ["raft-election-restriction/lose-a-write", "one-decides/thief", "mystery-a/again"] {
+        assert_eq!(missing_buttons_in_lesson(task, Language::En.with_touch(true)), [""; 0]);
+    }
 }
 
 #[test]
