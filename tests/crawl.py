@@ -449,7 +449,7 @@ def homework(reader: Reader) -> None:
     reader.click_until("[Continue]", "Make the write vanish")
 
     reader.click("[Play in the lab]", "n3 follower", "[Timeout]")
-    reader.click_until("[Next phase]", "Get a new write confirmed")
+    reader.click_until("[Next phase]", "Commit a different write")
     reader.reload()
     reader.click("c write", "[Confirm]")
     reader.click_until("[Next phase]", "Heal the network")

@@ -40,7 +40,7 @@ def tapped_message_stays(reader: Reader) -> None:
         thumb = small_phone(reader, WRITE, size)
         messages = [name for name in thumb.now["buttons"] if name.startswith("message-")]
         assert len(messages) == 4, thumb.now["buttons"]
-        for name, block in zip(messages, ["center", "end", "start", "end"], strict=True):
+        for name, block in zip(messages, ["center", "end", "start", "end"]):
             reader.browser.run(f"document.getElementsByName('{name}')[0].scrollIntoView({{ block: '{block}' }})")
             place = thumb.look()["buttons"][name]
             assert place, f"{name} is covered at {size}"
