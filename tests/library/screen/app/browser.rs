@@ -127,8 +127,7 @@ fn a_table_is_stacked_rather_than_breaking_a_word() {
     let source = "| | Leader | Number |\n|---|---|---|\n| Multi-Paxos | any proposer | ballot |";
     let run = session("raft", &[], &[]);
     let (text, facts) = (Text::parse(source, &run.grammar(), &[]).unwrap(), run.facts());
-    let items =
-        [SheetItem::new(TextRole::Important, text.fill(&facts.into(), &|_| None, &|_| None).unwrap())];
+    let items = [SheetItem::new(TextRole::Important, text.fill(&facts, &|_| None, &|_| None).unwrap())];
     let lines = |columns| -> Vec<String> {
         let rows = lay_out(&items, columns, Compactness::NoEmptyRows).into_iter();
         rows.map(|row| row.spans.into_iter().map(|(words, _)| words).collect::<String>().trim().into())
