@@ -120,15 +120,15 @@ def reload_in_the_cases_of_a_lesson(reader: Reader) -> None:
     reader.open("#paxos-duel", LAPTOP)
     finish(reader)
     reader.browser.press(" ")
-    reader.hears("1 of 3")
+    reader.place("1 of 3")
     reader.browser.press("1")
     reader.hears("Correct.")
     reader.reload()
-    for number, answer in [(2, "2"), (3, "4")]:
-        reader.hears(f"{number} of 3")
-        reader.browser.press(answer)
+    for number in [2, 3]:
+        reader.place(f"{number} of 3")
+        reader.click("I accept")
         reader.hears("Correct.")
-        reader.click("[next question]" if number == 2 else "[continue]")
+        reader.browser.press(" ")
     reader.has_address("^paxos-multi$")
     assert "asked = 3" in stored(reader)[PROGRESS]
 
