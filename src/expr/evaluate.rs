@@ -55,10 +55,14 @@ impl<'a> Evaluation<'a> {
         Evaluation { past: Some(past), ..Evaluation::new(facts) }
     }
 
+    /// The same evaluation for a caller that cannot show an error.
+    pub fn unreported(self) -> Evaluation<'a> {
+        Evaluation { reports_errors: false, ..self }
+    }
+
     /// Whether a condition holds. False if it cannot be evaluated.
-    pub fn holds(mut self, condition: &Expression) -> bool {
-        self.reports_errors = false;
-        self.evaluate(condition).is_ok_and(|value| value.is_true())
+    pub fn holds(self, condition: &Expression) -> bool {
+        self.unreported().evaluate(condition).is_ok_and(|value| value.is_true())
     }
 
     /// Evaluates an expression with this source. Fails if a number has missed a string that looks just like it there.

@@ -155,6 +155,6 @@ impl ExampleRun {
         let Ok(condition) = CompiledExpr::new(expression, setup.profile(), setup.config.nodes) else {
             return false;
         };
-        condition.holds(&self.session.facts()).unwrap_or(false)
+        condition.is_true(&self.session.facts())
     }
 }
