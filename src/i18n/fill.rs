@@ -16,6 +16,12 @@ impl MessageCatalog {
         self.fill(&text.key, &text.arguments)
     }
 
+    /// Formats a text for a place that does not set its keys apart.
+    #[cfg(feature = "screen")]
+    pub(crate) fn format_plain(&self, text: &UiText) -> String {
+        crate::util::text_layout::with_plain_keys(&self.format(text))
+    }
+
     /// Formats a text, or if `short` is set its short form, which falls back to the text itself.
     pub(crate) fn format_as(&self, text: &UiText, short: bool) -> String {
         let short_form = if short { self.variant(text, "short") } else { None };

@@ -30,6 +30,12 @@ pub(crate) fn split_at_keys(text: &str) -> impl Iterator<Item = (&str, bool)> {
     text.split('`').zip([false, true].into_iter().cycle())
 }
 
+/// The width of a text on the screen, where the backticks around its keys are not drawn.
+#[cfg(feature = "screen")]
+pub(crate) fn width_with_keys(text: &str) -> usize {
+    split_at_keys(text).map(|(part, _)| width(part)).sum()
+}
+
 /// A text for a place that does not set its keys apart.
 #[cfg(feature = "screen")]
 pub(crate) fn with_plain_keys(text: &str) -> String {
@@ -53,6 +59,17 @@ pub fn pad(text: &str, columns: usize, ellipsis: &str) -> String {
     let blanks = columns.saturating_sub(width(&text));
     text.push_str(&" ".repeat(blanks));
     text
+}
+
+/// Narrows the widest column that is above its minimum, again and again, until the widths add up to at most `room`.
+/// Returns whether they do.
+pub(crate) fn shrink_columns(widths: &mut [usize], minimums: &[usize], room: usize) -> bool {
+    while widths.iter().sum::<usize>() > room {
+        let shrinkable = widths.iter_mut().zip(minimums).filter(|(width, minimum)| **width > **minimum);
+        let Some((widest, _)) = shrinkable.max_by_key(|(width, _)| **width) else { return false };
+        *widest -= 1;
+    }
+    true
 }
 
 /// How the cells of a table stand in their columns.

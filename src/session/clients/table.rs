@@ -12,7 +12,7 @@ use crate::i18n::MessageCatalog;
 use crate::model::overview::Tone;
 use crate::model::{Facts, RequestStatus};
 use crate::session::Session;
-use crate::util::text_layout::{pad, width, wrap};
+use crate::util::text_layout::{pad, shrink_columns, width, wrap};
 
 /// The blanks between two columns.
 const GAP: usize = 2;
@@ -177,14 +177,12 @@ fn fit(mut widths: Widths, max_width: usize) -> Widths {
         widths[STEP] = 0;
     }
 
-    while total_width(&widths) > max_width {
-        let text_columns = [REQUEST, KNOWLEDGE, TRUTH];
-        let widest = text_columns.into_iter().max_by_key(|column| widths[*column]).unwrap_or(KNOWLEDGE);
-        if widths[widest] <= MIN_TEXT_WIDTH {
-            break;
-        }
-        widths[widest] -= 1;
+    let mut minimums = widths;
+    for column in [REQUEST, KNOWLEDGE, TRUTH] {
+        minimums[column] = MIN_TEXT_WIDTH;
     }
+    let gaps = total_width(&widths) - widths.iter().sum::<usize>();
+    shrink_columns(&mut widths, &minimums, max_width.saturating_sub(gaps));
     widths
 }
 

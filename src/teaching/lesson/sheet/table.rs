@@ -5,46 +5,29 @@
 
 use super::wrap::{StyledLine, wrap_spans};
 use crate::teaching::lesson::markup::{Block, FIRST_CJK_CHAR, Span, Style};
-use crate::util::text_layout::width;
+use crate::util::text_layout::{shrink_columns, width};
 
 /// The blanks between two columns of a table.
 pub(super) const COLUMN_GAP: usize = 2;
 
-#[derive(Clone)]
-struct Column {
-    width: usize,
-    /// The width of its longest word.
-    min_width: usize,
-}
-
 /// The column widths of the table among these blocks, or `None` if it cannot fit into `room` without breaking a word.
 pub(super) fn column_widths(blocks: &[Block], room: usize) -> Option<Vec<usize>> {
-    let mut columns = unwrapped_columns(blocks);
-    let gaps = COLUMN_GAP * columns.len().saturating_sub(1);
-    let room = room.saturating_sub(gaps);
-
-    while columns.iter().map(|column| column.width).sum::<usize>() > room {
-        let shrinkable = columns.iter_mut().filter(|column| column.width > column.min_width);
-        let widest = shrinkable.max_by_key(|column| column.width)?;
-        widest.width -= 1;
-    }
-    Some(columns.into_iter().map(|column| column.width).collect())
+    let mut widths = widest_cells(blocks, width);
+    let minimums = widest_cells(blocks, longest_word_width);
+    let gaps = COLUMN_GAP * widths.len().saturating_sub(1);
+    shrink_columns(&mut widths, &minimums, room.saturating_sub(gaps)).then_some(widths)
 }
 
-/// The columns of the table, each as wide as its longest cell.
-fn unwrapped_columns(blocks: &[Block]) -> Vec<Column> {
-    let mut columns: Vec<Column> = Vec::new();
+/// The largest measure of a cell in each column, but at least 1.
+fn widest_cells(blocks: &[Block], measure: fn(&str) -> usize) -> Vec<usize> {
+    let mut widths = Vec::new();
     for cells in blocks.iter().map(Block::cells) {
-        if columns.len() < cells.len() {
-            columns.resize(cells.len(), Column { width: 1, min_width: 1 });
-        }
-        for (column, cell) in columns.iter_mut().zip(cells) {
-            let text = Span::concat(cell);
-            column.width = column.width.max(width(&text));
-            column.min_width = column.min_width.max(longest_word_width(&text));
+        widths.resize(widths.len().max(cells.len()), 1);
+        for (widest, cell) in widths.iter_mut().zip(cells) {
+            *widest = measure(&Span::concat(cell)).max(*widest);
         }
     }
-    columns
+    widths
 }
 
 /// Chinese characters do not count as words, because a line can break between any two of them.

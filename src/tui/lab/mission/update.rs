@@ -11,7 +11,7 @@ use crate::teaching::lesson::markup::Block;
 use crate::teaching::lesson::mission::MissionProgress;
 use crate::tui::lab::mode::{Mode, Task};
 use crate::tui::lab::{Lab, Notice};
-use crate::util::text_layout::{width, with_plain_keys};
+use crate::util::text_layout::width_with_keys;
 
 /// The forms of a goal that has just replaced a missed one, from the longest.
 const OTHER_ENDING: [&str; 3] =
@@ -140,7 +140,7 @@ pub(crate) fn announce_kept_ending(runner: &Runner, lab: &mut Lab, columns: u16)
 /// explanation.
 fn fitting_form(keys: &[&'static str], room: u16, runner: &Runner) -> Option<String> {
     let mut texts = keys.iter().map(|key| runner.language.catalog().format(&about_goal(key, runner)));
-    texts.find(|text| width(&with_plain_keys(text)) <= room.into())
+    texts.find(|text| width_with_keys(text) <= room.into())
 }
 
 fn about_goal(key: &'static str, runner: &Runner) -> UiText {

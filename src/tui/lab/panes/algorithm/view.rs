@@ -26,7 +26,7 @@ use crate::tui::theme::Theme;
 use crate::tui::widgets::frame::{SIDE_MARGINS, title_row};
 use crate::tui::widgets::paint::{Painter, TextRows, below};
 use crate::util::text::join;
-use crate::util::text_layout::{cut, width, with_plain_keys, wrap};
+use crate::util::text_layout::{cut, width, width_with_keys, wrap};
 use entries::{Diff, Entry, RowActivity};
 use ratatui::layout::Rect;
 use ratatui::style::Style;
@@ -350,7 +350,7 @@ fn join_fitting(items: impl IntoIterator<Item = String>, columns: usize) -> Stri
     let mut row = String::new();
     for item in items {
         let longer = if row.is_empty() { item } else { format!("{row}  {item}") };
-        if width(&with_plain_keys(&longer)) <= columns {
+        if width_with_keys(&longer) <= columns {
             row = longer;
         }
     }

@@ -18,7 +18,7 @@ use crate::tui::lab::panes::Pane;
 use crate::tui::lab::panes::drawing::{PaneContext, draw_scrolled, register_scrollable_pane};
 use crate::tui::widgets::frame::{SIDE_MARGINS, has_frames};
 use crate::tui::widgets::paint::{Painter, TextRows};
-use crate::util::text_layout::{width, with_plain_keys};
+use crate::util::text_layout::width;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
@@ -98,7 +98,7 @@ pub(crate) fn draw(painter: &mut Painter<'_>, area: Rect, inspector: &Inspector,
 
     // Without a frame, the keys share the row of the title.
     let keys = keys(is_abridged, cx);
-    let full_width = width(&with_plain_keys(&cx.theme.spell_arrows(&cx.catalog.format(&keys))));
+    let full_width = cx.theme.hint_width(&cx.catalog.format(&keys));
     let taken = if has_frames(painter.buffer.area) { 0 } else { width(&title) + GAP };
     let is_short = taken + full_width > inner.width.into();
     painter.pane_key_hints(area, &title, &cx.catalog.format_as(&keys, is_short));
