@@ -8,7 +8,8 @@
 
 use super::format::{Lesson, ProofSearch, SearchProperty};
 use crate::model::{Diagnostic, Profile};
-use crate::search::{self, Bounds, Search, SearchEnd};
+use crate::search::parse::SearchOption;
+use crate::search::{self, Search, SearchEnd};
 use crate::sim::Simulation;
 use crate::util::threads::states_per_slice;
 use std::collections::BTreeMap;
@@ -119,10 +120,10 @@ pub(crate) fn incremental_search(
 fn numbers_of(search: &Search) -> BTreeMap<&'static str, String> {
     let mut numbers = BTreeMap::new();
     for (name, _) in SEARCH_NUMBERS {
-        let value = match name {
-            "states" => Some(search.progress().states),
-            "depth" => Some(search.progress().depth.into()),
-            _ => bound(search.bounds(), name),
+        let value = match option_of(name) {
+            SearchOption::States => Some(search.progress().states),
+            SearchOption::Depth => Some(search.progress().depth.into()),
+            option => option.limit(search.bounds()),
         };
         if let Some(value) = value {
             numbers.insert(name, value.to_string());
@@ -131,8 +132,8 @@ fn numbers_of(search: &Search) -> BTreeMap<&'static str, String> {
     numbers
 }
 
-/// The value of a bound, by the name that texts use. `None` if it is unlimited or unknown.
-pub fn bound(bounds: &Bounds, name: &str) -> Option<u64> {
-    let (_, option) = SEARCH_NUMBERS.iter().find(|(known, _)| *known == name)?;
-    search::bound(bounds, option)
+/// The option that bounds one of the [`SEARCH_NUMBERS`], by the name that texts use. Panics for any other name.
+pub(super) fn option_of(name: &str) -> SearchOption {
+    let row = SEARCH_NUMBERS.iter().find(|(known, _)| *known == name);
+    row.and_then(|(_, option)| SearchOption::named(option)).expect("a text is parsed with these names")
 }

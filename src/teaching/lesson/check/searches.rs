@@ -7,8 +7,9 @@
 use super::{Checker, CompletedSearch};
 use crate::model::{Datum, Diagnostic, UiText};
 use crate::search::Search;
+use crate::search::parse::SearchOption;
 use crate::sim::script::ScriptCommand;
-use crate::teaching::lesson::explore::{bound, run_search, search_number_names};
+use crate::teaching::lesson::explore::{option_of, run_search, search_number_names};
 use crate::teaching::lesson::format::{ProofSearch, SearchProperty};
 use crate::teaching::lesson::playthrough::Playthrough;
 use crate::teaching::lesson::{file::LessonProblem, markup::PlaceholderContent};
@@ -82,14 +83,15 @@ fn check_search_text(checker: &mut Checker<'_>, proof: &ProofSearch) {
     for (_, prose) in proof.text.all() {
         for placeholder in &prose.text.placeholders {
             let PlaceholderContent::SearchNumber(name) = &placeholder.content else { continue };
-            if name == "states" {
+            let option = option_of(name);
+            if option == SearchOption::States {
                 has_states = true;
                 continue;
             }
 
             // A search always has a depth, even without a bound on it.
             has_bound = true;
-            if name != "depth" && bound(&proof.bounds, name).is_none() {
+            if option != SearchOption::Depth && option.limit(&proof.bounds).is_none() {
                 let error = Diagnostic::about_word("check.explore-any", name);
                 checker.report_inside(&prose.source, placeholder.byte_range.start, error);
             }
@@ -102,7 +104,9 @@ fn check_search_text(checker: &mut Checker<'_>, proof: &ProofSearch) {
     }
     let Some((_, first)) = proof.text.all().next() else { return };
     let names = search_number_names(checker.lesson.setup.profile());
-    let bounded = names.filter(|name| *name != "states" && bound(&proof.bounds, name).is_some());
+    let is_bounded =
+        |option: SearchOption| option != SearchOption::States && option.limit(&proof.bounds).is_some();
+    let bounded = names.filter(|name| is_bounded(option_of(name)));
     let message = UiText::plain("check.explore-numbers").with("right", Datum::texts(bounded));
     checker.report(&first.source.span(), message);
 }
