@@ -6,7 +6,7 @@
 use super::report::{self, CommandResult};
 use super::usage;
 use crate::i18n::MessageCatalog;
-use crate::model::{Datum, Diagnostic};
+use crate::model::{Datum, Diagnostic, UiText};
 use crate::util::text::join;
 use clap::{Arg, Command};
 use layout::{HelpItem, plain_text};
@@ -63,7 +63,7 @@ fn about(command: &Command) -> String {
 }
 
 fn heading(key: &str, catalog: &MessageCatalog) -> HelpItem {
-    let title = catalog.get(key).to_string();
+    let title = UiText::plain(key.to_string());
     HelpItem::text(format!("\n{}", catalog.fill("usage.heading", &[("title", title.into())])))
 }
 

@@ -11,7 +11,7 @@ use super::cases::{broken_rule, lacks_valid_response};
 use crate::conformance::spec::requirements::counts_quorum;
 use crate::i18n::MessageCatalog;
 use crate::model::rule::EXPECTED_RULE_TEXT;
-use crate::model::{Datum, NodeNames, Profile, Reason, labels};
+use crate::model::{Datum, NodeNames, Profile, Reason, UiText, labels};
 use crate::sim::Step;
 use crate::util::text::join;
 use serde_json::{Map, Value};
@@ -73,8 +73,7 @@ fn describe_rule(reason: &Reason, profile: &Profile, catalog: &MessageCatalog) -
         format!("card.{}.{}", profile.name, reason.rule.row)
     };
 
-    let values =
-        [("rule", catalog.fill(&key, &[]).into()), ("cite", String::from(reason.rule.citation).into())];
+    let values = [("rule", UiText::plain(key).into()), ("cite", String::from(reason.rule.citation).into())];
     let mut lines = vec![catalog.fill("try.rule", &values)];
     if is_requirement {
         lines.push(catalog.fill(reason.risk.key(), &[]));

@@ -221,7 +221,7 @@ impl Writer<'_> {
         let catalog = self.catalog;
         for violation in &annotated.step.violations {
             if is_proof_invariant(violation.guarantee) {
-                let name = String::from(catalog.get(&format!("guarantee.{}.name", violation.guarantee)));
+                let name = UiText::plain(format!("guarantee.{}.name", violation.guarantee));
                 text = catalog.fill("what-if.with-note", &[("text", text.into()), ("name", name.into())]);
             }
         }
@@ -231,8 +231,7 @@ impl Writer<'_> {
         }
 
         let is_last = annotated.step.number == self.run.steps.len() as u64;
-        if is_last && let Some(guarantee) = self.finding.failure.name() {
-            let name = catalog.format(&guarantee);
+        if is_last && let Some(name) = self.finding.failure.name() {
             text = catalog.fill("what-if.violation", &[("name", name.into()), ("text", text.into())]);
         }
         text

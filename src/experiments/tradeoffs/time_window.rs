@@ -74,7 +74,7 @@ impl<'a> TimeWindow<'a> {
 
     /// The state of the cluster, how it changed, and what became of the worst request.
     pub fn describe(&self, catalog: &MessageCatalog) -> String {
-        let mut texts = self.describe_cluster(catalog);
+        let mut texts = self.describe_cluster();
         if let Some((overwrite, writes)) = self.loss() {
             texts.push(overwrite.text("tradeoffs.discards").with("count", writes.len()));
         } else if let Some(request) = self.worst_request() {
@@ -104,15 +104,14 @@ impl<'a> TimeWindow<'a> {
         catalog.join_sentences(texts.iter().map(|text| catalog.format(text)))
     }
 
-    fn describe_cluster(&self, catalog: &MessageCatalog) -> Vec<UiText> {
+    fn describe_cluster(&self) -> Vec<UiText> {
         let Some(first) = self.run.states.iter().rfind(|state| state.since_ms <= self.span.start) else {
             return Vec::new();
         };
         let about =
             |key, nodes: NodeSet| (!nodes.is_empty()).then(|| UiText::plain(key).with("names", nodes));
-        let with_role = |text: UiText, state: &ClusterState| {
-            text.with("name", catalog.get(state.leader_role_key).to_string())
-        };
+        let with_role =
+            |text: UiText, state: &ClusterState| text.with("name", UiText::plain(state.leader_role_key));
 
         let mut texts = Vec::new();
         texts.extend(about("tradeoffs.is-down", first.down));

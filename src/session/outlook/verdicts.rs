@@ -74,11 +74,11 @@ pub(crate) fn row(finding: &ItemVerdict, catalog: &MessageCatalog) -> (String, S
         ItemVerdict::Entry(entry) => entry_row(entry, catalog),
         ItemVerdict::Value(value) => value_row(value, catalog),
     };
-    let verdict = catalog.get(verdict);
-    let start =
-        catalog.fill("outlook.row", &[("subject", subject.into()), ("verdict", verdict.to_string().into())]);
+    let start = catalog
+        .fill("outlook.row", &[("subject", subject.into()), ("verdict", UiText::plain(verdict).into())]);
 
-    let gap = if reason.is_empty() { 0 } else { VERDICT_WIDTH.saturating_sub(width(verdict)).max(MIN_GAP) };
+    let padding = VERDICT_WIDTH.saturating_sub(width(catalog.get(verdict)));
+    let gap = if reason.is_empty() { 0 } else { padding.max(MIN_GAP) };
     (start + &" ".repeat(gap), reason)
 }
 

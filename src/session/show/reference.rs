@@ -67,10 +67,10 @@ pub(super) fn help(mut args: CommandWords<'_>, catalog: &MessageCatalog) -> Resu
 
 /// What a script command does, and its other names.
 pub(crate) fn verb_purpose(verb: &str, catalog: &MessageCatalog) -> String {
-    let purpose = catalog.get(&format!("line.{verb}")).to_string();
+    let purpose = UiText::plain(format!("line.{verb}"));
     let aliases = parse::verb_aliases(verb);
     if aliases.is_empty() {
-        return purpose;
+        return catalog.format(&purpose);
     }
     catalog.fill("show.with-alias", &[("purpose", purpose.into()), ("word", aliases.join(", ").into())])
 }

@@ -151,8 +151,10 @@ pub(crate) fn sections() -> Vec<&'static str> {
 
 /// The title of a section, which says whether it is optional.
 pub(crate) fn section_title(name: &str, catalog: &MessageCatalog) -> String {
-    let title = catalog.get(&format!("chapter.{name}")).to_string();
-    if parts().contains(&name) { title } else { catalog.fill("course.optional", &[("title", title.into())]) }
+    let title = UiText::plain(format!("chapter.{name}"));
+    let text =
+        if parts().contains(&name) { title } else { UiText::plain("course.optional").with("title", title) };
+    catalog.format(&text)
 }
 
 /// The lessons of a section.

@@ -4,6 +4,7 @@
 use super::cards::{LessonCard, card};
 use super::{Lesson, exam::Exam};
 use crate::i18n::MessageCatalog;
+use crate::model::UiText;
 use serde::Deserialize;
 use std::sync::{Arc, OnceLock};
 
@@ -39,7 +40,7 @@ pub(crate) struct Incident {
 impl Incident {
     /// Says whether it happened in production, and which lesson it needs.
     pub fn preface(&self, catalog: &MessageCatalog) -> String {
-        let seen = catalog.get(&format!("outage.seen-{}", self.seen)).to_string();
+        let seen = UiText::plain(format!("outage.seen-{}", self.seen));
         let title = card(&self.needs).map_or("", |card| card.title(catalog.language)).to_string();
         catalog.fill("outage.preface", &[("seen", seen.into()), ("title", title.into())])
     }

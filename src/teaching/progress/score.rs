@@ -10,6 +10,7 @@
 use super::record::{LessonRecord, Progress};
 use super::status::{LessonStatus, QuestionId};
 use crate::i18n::MessageCatalog;
+use crate::model::UiText;
 use crate::teaching::lesson::course;
 use crate::teaching::lesson::library::LessonCard;
 use crate::teaching::lesson::sheet::{SheetItem, TextRole};
@@ -114,7 +115,7 @@ impl Score {
             return Some(score);
         }
 
-        let guesses = catalog.fill("course.guesses", &[("count", self.unscored_guesses.into())]);
+        let guesses = UiText::plain("course.guesses").with("count", self.unscored_guesses);
         Some(catalog.fill("course.results", &[("first", score.into()), ("second", guesses.into())]))
     }
 }

@@ -80,12 +80,11 @@ impl Findable {
         let mut description = self.description.clone();
         if let HomeItem::Mission(mission) = self.item {
             label = label.with("title", mission.title(catalog.language).to_string());
-            let protocol = catalog.get(&format!("chapter.{}", mission.lesson.chapter)).to_string();
+            let protocol = UiText::plain(format!("chapter.{}", mission.lesson.chapter));
             description = description.with("protocol", protocol);
         }
         if let HomeItem::Lab(entry) = self.item {
-            let protocol = catalog.get(&format!("protocol.{}", entry.profile.name)).to_string();
-            label = label.with("protocol", protocol);
+            label = label.with("protocol", UiText::plain(format!("protocol.{}", entry.profile.name)));
         }
         if let HomeItem::Tradeoff(question) = self.item {
             let title = label.with("name", question.title.get(catalog.language).to_string());

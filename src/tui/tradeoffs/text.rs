@@ -70,7 +70,7 @@ pub(super) fn summary(screen: &Tradeoffs, catalog: &MessageCatalog) -> Vec<Parag
     }
     for (index, key) in ["tradeoffs.upper", "tradeoffs.lower"].into_iter().enumerate() {
         let record = &records[index];
-        let about_design = |text: UiText| catalog.format(&text.with("design", catalog.get(key).to_string()));
+        let about_design = |text: UiText| catalog.format(&text.with("design", UiText::plain(key)));
         warnings.extend(risk(&experiment.designs[index], &record.figures).map(about_design));
         if experiment.designs[index].times_out_within(experiment.slow_round_trip_ms()) {
             warnings.push(about_design("tradeoffs.risk-timeouts".into()));

@@ -408,8 +408,12 @@ impl Runner {
         let is_drop = matches!(event, Event::Drop(_));
         let key =
             if is_drop { "way.drop" } else { message.key_for_self_or_peer("way.deliver-own", "way.deliver") };
-        let label = self.language.catalog().format(&message.label);
-        Some(UiText::plain(key).with("message", label).with("from", message.from).with("node", message.to))
+        Some(
+            UiText::plain(key)
+                .with("message", message.label)
+                .with("from", message.from)
+                .with("node", message.to),
+        )
     }
 }
 

@@ -170,12 +170,11 @@ impl Runner {
     /// The text of an offer, with a preface if it does not serve the goal on the screen.
     pub(crate) fn suggestion_text(&self, offer: &UiText) -> String {
         let catalog = self.language.catalog();
-        let text = catalog.format(offer);
         match (&self.progress().mission_hints.way, self.mission_progress()) {
             (Some(way), Some(progress)) if way.is_for_other_ending(progress) => {
-                catalog.fill("mission.for-other-ending", &[("text", text.into())])
+                catalog.fill("mission.for-other-ending", &[("text", offer.clone().into())])
             }
-            _ => text,
+            _ => catalog.format(offer),
         }
     }
 

@@ -92,10 +92,7 @@ impl Lab {
     fn menu_or_command(&self, event: &Event, runner: &Runner) -> UiText {
         let items = Menu::new(MenuKind::Network, self, runner.language).items;
         match self.menu_index_of_hinted_move(&items) {
-            Some(index) => {
-                let label = runner.language.catalog().format(&items[index].label);
-                UiText::plain("mission.offer-network").with("item", label)
-            }
+            Some(index) => UiText::plain("mission.offer-network").with("item", items[index].label.clone()),
             None => {
                 let command = command_of(event, self.run.session().cluster());
                 UiText::plain("mission.offer-command").with("command", command.to_string())

@@ -51,14 +51,13 @@ fn message_label(cx: PaneContext<'_>, flight: &AnyInFlight) -> String {
         };
         whole = whole.with("all", all);
     }
-    let text = catalog.format(&whole);
 
     let detail_key = format!("{}-detail", label.key);
     if !catalog.has(&detail_key) || catalog.language.is_detailed() {
-        return text;
+        return catalog.format(&whole);
     }
-    let detail = catalog.fill(&detail_key, &label.arguments);
-    catalog.fill("lab.label-detail", &[("label", text.into()), ("detail", detail.into())])
+    let detail = UiText::new(detail_key, label.arguments.clone());
+    catalog.fill("lab.label-detail", &[("label", whole.into()), ("detail", detail.into())])
 }
 
 /// Why a message cannot arrive.

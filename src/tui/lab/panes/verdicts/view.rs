@@ -6,7 +6,7 @@
 
 use super::{VerdictsPane, are_shown, check_applicable};
 use crate::experiments::what_if::{FailingRun, SearchResult, WhatIfReport, wording};
-use crate::model::Datum;
+use crate::model::{Datum, UiText};
 use crate::tui::lab::panes::drawing::{PaneContext, spans_with_styled_keys};
 use crate::tui::widgets::paint::TextRows;
 use crate::util::text::join;
@@ -79,12 +79,12 @@ fn verdict_row<'a>(
 /// A failure in plain words. `run` is the catalog key of the words for the run that has it.
 fn failure_text(run: &'static str, finding: &FailingRun, cx: PaneContext<'_>) -> String {
     let catalog = cx.catalog;
-    let run = String::from(catalog.get(run));
+    let run = UiText::plain(run);
     let text = match finding.failure.guarantee() {
         // A guarantee without words of its own falls back to `algorithm.harm`, which names it.
         Some(guarantee) => {
-            let name = finding.failure.name().map(|name| catalog.format(&name));
-            let harm = catalog.fill(&format!("algorithm.harm-{guarantee}"), &[("name", name.into())]);
+            let harm =
+                UiText::plain(format!("algorithm.harm-{guarantee}")).with("name", finding.failure.name());
             catalog.fill("algorithm.unsafe", &[("run", run.into()), ("harm", harm.into())])
         }
         None => catalog.fill("algorithm.stuck", &[("run", run.into())]),
