@@ -241,6 +241,7 @@ def two_tabs_without_room(reader: Reader) -> None:
         until(lambda: is_finished("one-server", stored(reader)[PROGRESS]), "the lesson is not stored when there is room")
 
         switch_to(1)
+        until(lambda: not banner(reader), lambda: f"the banner stays: {banner(reader)}")
         resumes(reader, "seed=1 ")
         reader.browser.press("2", "k")
         assert "progress will be lost" not in reader.browser.run("document.body.innerText")

@@ -109,6 +109,8 @@ class Reader:
     def place(self, text: str) -> tuple[float, float]:
         """Waits until a text is on the canvas, and returns its position."""
         until(lambda: self.find(text), lambda: f"“{text}” is not on the canvas:\n{self.heard()}")
+        # After the banner has come or gone, the cells get their new size in the next frame.
+        self.browser.run("new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))")
         return self.find(text) or self.place(text)
 
     def point_at(self, x: float, y: float) -> None:
