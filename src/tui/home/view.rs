@@ -4,7 +4,7 @@ use super::lines::{HomeLine, breadcrumb, lines};
 use super::{Home, Section, article, course_pages, review};
 use crate::diagram::board::BoardState;
 use crate::diagram::board::sizes::BoardSizes;
-use crate::teaching::lesson::{index, markup};
+use crate::teaching::lesson::index;
 use crate::tui::action::UiCommand;
 use crate::tui::app::State;
 use crate::tui::widgets::board::{self, Scene};
@@ -273,9 +273,6 @@ fn fitting_detail(detail: &str, room: usize) -> Option<&str> {
 pub fn screen_reader_lines(state: &State) -> Vec<String> {
     let query = state.home.search.as_ref().map(|search| format!("/ {}", search.text()));
     let mut texts = Vec::from_iter(query.or_else(|| breadcrumb(state)));
-    if state.home.course_page().is_some() {
-        texts.extend(course_pages::text(state).iter().flat_map(|item| markup::plain_lines(&item.blocks)));
-    }
     if let Some(line) = lines(state).into_iter().nth(state.home.selected) {
         texts.extend([line.text, line.detail]);
         texts.extend(line.description);

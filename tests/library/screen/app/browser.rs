@@ -16,6 +16,7 @@ use synod::teaching::progress::record::Progress;
 use synod::tui::action::UiCommand;
 use synod::tui::app::lab_host;
 use synod::tui::app::{State, address, files, screen_reader, update, view};
+use synod::tui::home::Section;
 use synod::tui::home::navigation;
 use synod::tui::theme::ThemeName;
 
@@ -46,6 +47,22 @@ fn every_screen_has_an_address_and_the_empty_one_leads_home() {
     }
     address::open(&mut state, "no-such-lesson");
     assert!(state.is_home() && state.notice.is_some());
+}
+
+#[test]
+fn screen_readers_get_the_text_of_a_course_page_once() {
+    for section in [Section::PartChoice, Section::Closing, Section::FactCheck] {
+        let folder = tempfile::tempdir().unwrap();
+        let mut state = home(&folder);
+        state.home.section = Some(section);
+
+        let lines = screen_reader::screen_reader_lines(&state);
+        assert!(lines.len() > 3, "{lines:#?}");
+        assert!(
+            lines.iter().all(|line| lines.iter().filter(|other| *other == line).count() == 1),
+            "{lines:#?}"
+        );
+    }
 }
 
 #[test]
