@@ -98,11 +98,11 @@ pub fn named(text: &UiText, name: &str) -> NodeSet {
     }
 }
 
-/// Whether a backup has discarded writes, which its variables alone do not show.
-fn has_lost_writes(before: &NodeFacts, after: &NodeFacts) -> bool {
-    let field = after.profile.fields.iter().find(|field| field.name == "writes");
-    let writes = |node: &NodeFacts| node.read(field?.whole()).log().cloned();
-    writes(before).zip(writes(after)).is_some_and(|(old, new)| old.common_prefix_len(&new) < old.last_index())
+/// The writes of a backup, if it has discarded some of them. Its variables alone do not show that.
+fn writes_before_loss(before: &NodeFacts, after: &NodeFacts) -> Option<Datum> {
+    let field = after.profile.fields.iter().find(|field| field.name == "writes")?;
+    let (old, new) = (before.read(field.whole()), after.read(field.whole()));
+    (old.log()?.common_prefix_len(new.log()?) < old.log()?.last_index()).then_some(old)
 }
 
 impl RawStep {
@@ -119,8 +119,9 @@ impl RawStep {
                     changes.push((field.name, value));
                 }
             }
-            if has_lost_writes(before, after) {
-                changes.push(("loss", String::new()));
+            // Nodes that end up equal may have lost different writes.
+            if let Some(writes) = writes_before_loss(before, after) {
+                changes.push(("loss", writes.to_string()));
             }
             if before.status.activity != after.status.activity {
                 changes.push(("role", after.status.role_key.into()));
