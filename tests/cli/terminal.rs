@@ -136,7 +136,7 @@ fn messages_are_held_duplicated_dropped_and_delivered() {
     terminal.choose("delay", "is delayed.");
     terminal.get(ENTER, "promises");
     terminal.get("d", "is dropped");
-    terminal.get("kd", "is dropped");
+    terminal.get("kd", "is lost on the way to n1");
     terminal.get("dd", "No message is in flight.");
 }
 
