@@ -10,6 +10,11 @@ use std::collections::BTreeSet;
 
 pub(crate) mod view;
 
+/// Whether `↑` and `↓` have anything else to select.
+pub(crate) fn can_move_selection(mut selection: Selection, run: &LabRun, panes: &Panes) -> bool {
+    move_selection(&mut selection, 1, run, panes).is_none()
+}
+
 pub(crate) fn move_selection(
     selection: &mut Selection,
     by: isize,

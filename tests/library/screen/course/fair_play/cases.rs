@@ -36,6 +36,16 @@ fn finish(place: &str, keys: &str) -> Player {
 }
 
 #[test]
+fn the_footer_offers_the_arrows_only_while_there_is_more_to_select() {
+    let offers_arrows = |keys| {
+        let player = after("paxos-four-messages/one-down", keys);
+        footer_keys(&player.state).iter().any(|(_, label)| *label == "↑↓")
+    };
+    assert!(!offers_arrows("space"));
+    assert!(offers_arrows("space c enter"));
+}
+
+#[test]
 fn the_arrow_delivers_no_message_of_another_sender() {
     assert!(!finish("one-server/you-decide", "↓*3 →").outcome.has_lost);
 }
