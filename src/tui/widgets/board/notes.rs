@@ -47,7 +47,11 @@ pub(crate) fn draw_heading(
         spans.retain(|(name, _)| width(name) + GAP.len() + width(&text) <= room);
         let gap = if spans.is_empty() { "" } else { GAP };
         spans.push((format!("{gap}{text}"), theme.bad));
-        painter.clear(row, theme.background);
+
+        // The title is as wide as the screen, which the board need not be.
+        let screen = painter.buffer.area;
+        let displaced = if y == screen.y && name.is_none() { Rect { height: 1, ..screen } } else { row };
+        painter.clear(displaced, theme.background);
     }
 
     if notes.is_timer_bug_masked {

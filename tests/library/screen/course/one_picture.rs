@@ -368,7 +368,7 @@ fn a_side_without_a_running_node_is_called_down() {
 
 #[test]
 fn a_violation_is_named_however_tight_the_page_is() {
-    let mut ids = vec!["broken-request-vote", "raft-membership"];
+    let mut ids = vec!["mystery-b", "broken-request-vote", "raft-membership"];
     ids.extend(sample(library(), 30).map(|card| &*card.id));
 
     let mut checked = 0;
@@ -382,7 +382,7 @@ fn a_violation_is_named_however_tight_the_page_is() {
             // Half of the narrowest screen has room only for the first words.
             let plain_words = &violation[..10];
             let is_named = |rows: &[String]| rows.iter().any(|row| row.contains(plain_words));
-            for size in [(40, 12), (80, 24), (120, 36)] {
+            for size in [(40, 12), (107, 10), (80, 24), (120, 36)] {
                 let rows = screen(&mut state, size);
                 let layout = &state.screens.lesson().unwrap().cached_layout.as_ref().unwrap().layout;
                 assert!(is_named(&rows) || layout.diagrams.is_empty(), "{id}: {rows:#?}");
