@@ -25,16 +25,16 @@ const GAP: &str = "   ";
 const MARK_COLUMNS: usize = 2;
 
 /// Draws the row above a board. It has the `name` of one of two runs, and what the board itself has no row for: a
-/// violation, and the cut links of such a run. A violation displaces whatever else is there, even the page's title.
+/// violation, and the cut links of such a run. Returns the number of the row, if there was anything to say.
 pub(crate) fn draw_heading(
     painter: &mut Painter<'_>,
     layout: &BoardLayout,
     name: Option<&String>,
     diagram: &Diagram,
     notes: &BoardNotes,
-) {
+) -> Option<u16> {
     let Painter { theme, catalog, .. } = *painter;
-    let Some(y) = layout.area.row.checked_sub(1) else { return };
+    let y = layout.area.row.checked_sub(1)?;
     let row = Rect { y, height: 1, ..to_rect(layout.area) };
     let room = usize::from(row.inner(SIDE_MARGINS).width);
     let mut spans = Vec::from_iter(name.map(|name| (name.clone(), theme.strong)));
@@ -47,11 +47,7 @@ pub(crate) fn draw_heading(
         spans.retain(|(name, _)| width(name) + GAP.len() + width(&text) <= room);
         let gap = if spans.is_empty() { "" } else { GAP };
         spans.push((format!("{gap}{text}"), theme.bad));
-
-        // The title is as wide as the screen, which the board need not be.
-        let screen = painter.buffer.area;
-        let displaced = if y == screen.y && name.is_none() { Rect { height: 1, ..screen } } else { row };
-        painter.clear(displaced, theme.background);
+        painter.clear(row, theme.background);
     }
 
     if notes.is_timer_bug_masked {
@@ -66,6 +62,7 @@ pub(crate) fn draw_heading(
         spans.push((format!("{GAP}{cuts}"), theme.warn));
     }
     draw_line(painter, row, &spans);
+    (!spans.is_empty()).then_some(y)
 }
 
 /// Draws a row for each group, with the nodes in columns. Those in both of two groups stand out.
