@@ -316,13 +316,28 @@ fn a_word_that_only_resembles_a_harmless_one_decides_nothing() {
     for log in [
         table("value,result", "put,paid,ok;get,,paid;get,,pending"),
         table("value,result,status", "put,open,,ok;get,,closed,ok"),
-        pairs("ClientOK ", "ClientError "),
-        pairs("client.done ", "client.timeout "),
         failed_read.into(),
     ] {
         assert_result(&log, &["--initial", "nil"], UNDECIDED, "");
     }
     assert_result(&table("value,result", "put,1,OK;put,2,NOLEADER;get,,1"), &[], PASSES, "");
+}
+
+#[test]
+fn the_names_of_threads_may_differ_only_in_their_numbers() {
+    for name in ["WORD-client", "client.WORD", "WORD-worker-1", "WORDThread", "ClientWORD", "clientWORD"] {
+        for [good, bad] in [["Done", "Timeout"], ["ok", "failed"]] {
+            let [good, bad] = [good, bad].map(|word| format!("[{}] ", name.replace("WORD", word)));
+            assert_result(&pairs(&good, &bad), &[], UNDECIDED, "");
+        }
+    }
+    for (first, second) in [
+        ("[kv-worker-1] ", "[kv-worker-2] "),
+        ("[main] ", "[pool-1-thread-2] "),
+        ("[ThreadPoolExecutor-0_0] ", "[ThreadPoolExecutor-0_1] "),
+    ] {
+        assert_result(&pairs(first, second), &[], FAILS, "Not linearizable");
+    }
 }
 
 #[test]
