@@ -331,11 +331,10 @@ fn the_names_of_threads_may_differ_only_in_their_numbers() {
             assert_result(&pairs(&good, &bad), &[], UNDECIDED, "");
         }
     }
-    for (first, second) in [
-        ("[kv-worker-1] ", "[kv-worker-2] "),
-        ("[main] ", "[pool-1-thread-2] "),
-        ("[ThreadPoolExecutor-0_0] ", "[ThreadPoolExecutor-0_1] "),
-    ] {
+    for name in ["[client-runN] ", "[runN-client] ", "[worker.statusN] "] {
+        assert_result(&pairs(&name.replace('N', "200"), &name.replace('N', "503")), &[], UNDECIDED, "");
+    }
+    for (first, second) in [("[kv-worker-1] ", "[kv-worker-2] "), ("[main] ", "[pool-1-thread-2] ")] {
         assert_result(&pairs(first, second), &[], FAILS, "Not linearizable");
     }
 }
